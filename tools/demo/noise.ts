@@ -30,7 +30,7 @@ export async function findNoise(terminal: Terminal, signal: AbortSignal): Promis
   const policy = await run(GENERATE);
   await writeFile(join(REPO_ROOT, POLICY), policy);
   const command = `simulate --suggest -f ${POLICY} ${LOG}`;
-  terminal.command(`kubectl audit-policy ${command} | grep save | head -3`);
+  terminal.command(`kubectl audit-policy ${command} | grep save | head -2`);
   const [rules] = await Promise.all([
     run(command),
     run(`simulate -f ${POLICY} ${LOG} --report ${REPORT}`),
@@ -40,7 +40,7 @@ export async function findNoise(terminal: Terminal, signal: AbortSignal): Promis
     rules
       .split('\n')
       .filter((line) => line.includes('save'))
-      .slice(0, 3),
+      .slice(0, 2),
   );
   // The suggested rules belong before the last rule, which matches every request.
   const lastRule = policy.lastIndexOf('      - level:');

@@ -61,7 +61,7 @@ async function rollOutPolicy(play: Play, policy: string): Promise<string> {
 async function findAuditEvent(play: Play): Promise<void> {
   const { terminal } = play;
   const [canary] = play.stage.fleet.clusters;
-  await terminal.paragraph('Alice reads a secret in shop-1. Who read it, and when? Ask the audit log:');
+  terminal.say('Alice reads a secret in shop-1. Who read it, and when? Ask the audit log:');
   await waitForAuditEvent(play, canary);
   const command = `filter ${canary.name}/audit.log --resource secrets --people -o table`;
   terminal.command(`kubectl audit-policy ${command}`);
