@@ -77,6 +77,7 @@ function suggestTakingBack(
     ...clear(waiting),
     ...clear(failed),
     'Then run "status" again, which says if you must delete the broken node.',
+    `When a cluster has a policy again, remove its annotation ${ANNOTATION_DEFAULT}, so that requirePolicy protects it.`,
   ];
 }
 
