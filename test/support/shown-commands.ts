@@ -44,3 +44,11 @@ export function readShellBlock(page: string, heading: string): string {
   if (block === undefined) throw new Error(`${page} has no script under: ${heading}`);
   return block;
 }
+
+/** Returns the first `yaml` block of a page that starts with this text. */
+export function readYamlBlock(page: string, start: string): string {
+  const blocks = readFileSync(page, 'utf8').match(/(?<=```yaml\n).*?(?=```)/gs) ?? [];
+  const block = blocks.find((each) => each.startsWith(start));
+  if (block === undefined) throw new Error(`${page} has no YAML that starts with: ${start}`);
+  return block;
+}

@@ -1,6 +1,5 @@
 // Follows the quick start and the guide for injection, with the real chart, operator and plugin. The steps build on each other, and Cluster API is simulated.
 // The long test `machines` runs the quick start's last step, which needs a kubelet.
-import { readFileSync } from 'node:fs';
 import { RELEASE } from '../../support/chart.ts';
 import { parseOutput } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -17,7 +16,7 @@ import { buildCluster, INJECTION_SETTINGS, KubeadmFleet, OWN_CONFIG } from '../.
 import { runPrintedCommand } from '../../support/printed-command.ts';
 import { Reader, readSectionCommands } from '../../support/reader.ts';
 import type { Scenario } from '../../support/scenario.ts';
-import { readShownCommands, toOutputPattern } from '../../support/shown-commands.ts';
+import { readShownCommands, readYamlBlock, toOutputPattern } from '../../support/shown-commands.ts';
 import { createTenantApi } from '../../support/tenant.ts';
 import { run as runOffline } from '../../unit/cli/run.ts';
 
@@ -44,7 +43,7 @@ beforeAll(async () => {
   fleet = await KubeadmFleet.start(server, 'fleet');
   s = fleet.scenario;
   (await createTenantApi(s.api, 'fleet')).close();
-  const [deployments = ''] = /^# deployments.yaml\n[^`]*/m.exec(readFileSync(QUICK_START, 'utf8')) ?? [];
+  const deployments = readYamlBlock(QUICK_START, '# deployments.yaml');
   reader = await Reader.start(server.server.kubeconfig, {
     'deployments.yaml': fleet.folder.write('deployments.yaml', deployments),
     'policy.yaml': fleet.folder.write('policy.yaml', ''),

@@ -2,17 +2,17 @@ import { readFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { parse, stringify } from 'yaml';
 import { startControlPlane } from '../../control-plane/start.ts';
+import { readYamlBlock } from '../../support/shown-commands.ts';
 import { TestFolder } from '../../unit/cli/run.ts';
 import { admit } from '../../unit/operator/webhook/enforcement.ts';
 
-const [, PASTED = ''] = /```yaml\n(rules:.*?)```/s.exec(readFileSync('docs/gaps.md', 'utf8')) ?? [];
 const PODS = { level: 'Metadata', resources: [{ resources: ['pods'] }] };
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
 test.each([
-  ["admits the guide's rules", parse(PASTED) as object, []],
+  ["admits the guide's rules", parse(readYamlBlock('docs/gaps.md', 'rules:')) as object, []],
   [
     'denies dropping reads after a rule for Pods',
     {

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { parse } from 'yaml';
 import { listRelevantOperations } from '../../../../src/analysis/lint/enforcement/operations.ts';
@@ -9,10 +8,10 @@ import { evaluate } from '../../../../src/policy/evaluate.ts';
 import { KNOWN_RESOURCES, READS, WRITES } from '../../../../src/policy/kubernetes-api.ts';
 import { parseRequest } from '../../../../src/policy/request-path.ts';
 import type { PolicyRule } from '../../../../src/policy/types.ts';
+import { readYamlBlock } from '../../../support/shown-commands.ts';
 import { admit, readOffer } from './enforcement.ts';
 
-const [, PASTED = ''] = /```yaml\n(rules:.*?)```/s.exec(readFileSync('docs/gaps.md', 'utf8')) ?? [];
-const GUIDE = (parse(PASTED) as { rules: PolicyRule[] }).rules;
+const GUIDE = (parse(readYamlBlock('docs/gaps.md', 'rules:')) as { rules: PolicyRule[] }).rules;
 const RELEVANT = GUIDE.slice(0, 2);
 const ALL = { level: 'Metadata' };
 const NONE = { level: 'None' };
