@@ -13,8 +13,8 @@ import { readExample, toRotatedPath } from './examples.ts';
 const POLICY = { rules: [{ level: 'Metadata', verbs: ['delete'] }] };
 const MAX_WAIT_MS = 60_000;
 
-/** Returns a collector's arguments. The collector reads its files below `root`, and writes events to the file `output`. */
-export type Configure = (root: string, output: string) => string[];
+/** Returns the settings of an example's receiver, which reads its files below `root`. */
+export type ReadReceiver = (root: string) => unknown;
 
 function writeWithFolder(path: string, text: string): string {
   mkdirSync(dirname(path), { recursive: true });
@@ -22,19 +22,17 @@ function writeWithFolder(path: string, text: string): string {
   return path;
 }
 
-/** Runs an example's receiver in the pipeline of otel-file.yaml, with a file exporter. */
-export const configureOtel =
-  (readReceiver: (root: string) => unknown): Configure =>
-  (root, output) => {
-    const example = asRecord(readExample('otel-file', root), 'example');
-    mkdirSync(String(dig(example, 'extensions', 'file_storage', 'directory')), { recursive: true });
-    example.receivers = { file_log: readReceiver(root) };
-    example.exporters = { file: { path: output, append: true, flush_interval: '100ms' } };
-    asRecord(dig(example, 'service', 'pipelines', 'logs'), 'pipeline').exporters = ['file'];
-    return [JSON.stringify(example), renderCollectorConfig(POLICY, 'otel')].map(
-      (text) => `--config=yaml:${text}`,
-    );
-  };
+/** Returns the arguments that run a receiver in the pipeline of otel-file.yaml, and export to the file `output`. */
+function buildArguments(readReceiver: ReadReceiver, root: string, output: string): string[] {
+  const example = asRecord(readExample('otel-file', root), 'example');
+  mkdirSync(String(dig(example, 'extensions', 'file_storage', 'directory')), { recursive: true });
+  example.receivers = { file_log: readReceiver(root) };
+  example.exporters = { file: { path: output, append: true, flush_interval: '100ms' } };
+  asRecord(dig(example, 'service', 'pipelines', 'logs'), 'pipeline').exporters = ['file'];
+  return [JSON.stringify(example), renderCollectorConfig(POLICY, 'otel')].map(
+    (text) => `--config=yaml:${text}`,
+  );
+}
 
 /**
  * Asserts that a collector filters each log and ships each event once, before and after a rotation. Only the first log's folder exists
@@ -42,7 +40,7 @@ export const configureOtel =
  */
 export async function assertShipsLogs(
   program: string,
-  configure: Configure,
+  readReceiver: ReadReceiver,
   logs: readonly string[],
 ): Promise<void> {
   const root = mkdtempSync(join(tmpdir(), 'collector-examples-'));
@@ -71,7 +69,7 @@ export async function assertShipsLogs(
   }
 
   writeLog(logs[0]!);
-  const collector = spawn(program, configure(root, output), { stdio: 'inherit' });
+  const collector = spawn(program, buildArguments(readReceiver, root, output), { stdio: 'inherit' });
   endWithThisProcess(collector);
   const closed = once(collector, 'close');
   try {

@@ -6,7 +6,7 @@ import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.
 import { buildOtel } from '../collectors/ask.ts';
 import { readExample, readKofReceiver, renderInjectedLogPath } from '../collectors/examples.ts';
 import { EVERY_CONDITION } from '../collectors/policy.ts';
-import { assertShipsLogs, type Configure, configureOtel } from '../collectors/shipping.ts';
+import { assertShipsLogs, type ReadReceiver } from '../collectors/shipping.ts';
 import { dig } from '../support/json.ts';
 import { AUDIT_LOG } from './node/audit-log.ts';
 
@@ -42,16 +42,14 @@ const injectedLog = await renderInjectedLogPath();
 
 async function checkShipping(
   name: string,
-  configure: Configure,
+  readReceiver: ReadReceiver,
   logs = [injectedLog, AUDIT_LOG],
 ): Promise<void> {
-  await assertShipsLogs(program, configure, logs);
-  await assertShipsLogs(program, configure, logs.toReversed());
+  await assertShipsLogs(program, readReceiver, logs);
+  await assertShipsLogs(program, readReceiver, logs.toReversed());
   console.log(`${name}: ships ${logs.join(' and ')}`);
 }
 
-for (const [name, ...keys] of [['otel-file'], ['otel-daemonset-values', 'alternateConfig']] as const) {
-  const configure = configureOtel((root) => dig(readExample(name, root), ...keys, 'receivers', 'file_log'));
-  await checkShipping(name, configure);
-}
-await checkShipping("kof's receiver", configureOtel(readKofReceiver), [`/hostfs${injectedLog}`, AUDIT_LOG]);
+for (const [name, ...keys] of [['otel-file'], ['otel-daemonset-values', 'alternateConfig']] as const)
+  await checkShipping(name, (root) => dig(readExample(name, root), ...keys, 'receivers', 'file_log'));
+await checkShipping("kof's receiver", readKofReceiver, [`/hostfs${injectedLog}`, AUDIT_LOG]);
