@@ -31,7 +31,8 @@ import { readShellBlock } from '../../support/shown-commands.ts';
 /** Follows the installation guide as a reader would, on one management cluster with Flux and without KCM. */
 
 const PAGE = 'docs/install.md';
-const FLUX = 2;
+/** The order of the guide's `helm install` commands. */
+const [INJECTION, CLUSTER_CLASS, FLUX, KCM] = [0, 1, 2, 3];
 const CLUSTER = ['fleet', 'edge-1'] as const;
 
 let controlPlane: ControlPlane;
@@ -106,13 +107,13 @@ async function installClusterApi(admin: Api): Promise<void> {
 test('the command for injection works without Flux', () =>
   withEmptyServer(async (user, admin) => {
     await installClusterApi(admin);
-    expect(await install(0, user)).toContain('injection: its admission policies are installed');
+    expect(await install(INJECTION, user)).toContain('injection: its admission policies are installed');
   }));
 
 test('the command for a ClusterClass works without Flux, and adding injection keeps the other values', () =>
   withEmptyServer(async (user, admin) => {
     await installClusterApi(admin);
-    await install(1, user);
+    await install(CLUSTER_CLASS, user);
     expect(await user.run(readShellBlock(PAGE, 'Install the operator'))).toMatchObject({ code: 0 });
     expect((await user.run('kubectl audit-policy check')).out).toMatch(
       /ClusterClasses: .*injection: .*registry\.example\.com/s,
@@ -122,7 +123,7 @@ test('the command for a ClusterClass works without Flux, and adding injection ke
 test("the command for k0rdent works beside KCM's CRDs", () =>
   withEmptyServer(async (user, admin) => {
     await installCrds(admin, 'kcm');
-    expect(await install(3, user)).toContain('KCM');
+    expect(await install(KCM, user)).toContain('KCM');
   }));
 
 test('the documented commands install the operator', async () => {
