@@ -302,6 +302,15 @@ test('if the outcome of a write is unknown, the cluster keeps its rollout slot u
   expect(countOthersChanging('ns/b')).toBe(0);
 });
 
+test('if a halt written by version 0.1.0 names two clusters, it is attributed to the first one', () => {
+  const { sha256 = '' } = POLICY.content.accepted ?? {};
+  const annotations = { 'auditpolicy.dev/broke': JSON.stringify({ a: 'late', b: 'late' }) };
+  cache.revisions.upsert(
+    readStoredRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }),
+  );
+  expect(fleet('ns/c').desired?.halt).toEqual({ namespace: 'ns', cluster: 'a', error: 'late' });
+});
+
 describe('two waves', () => {
   // Even a ClusterDeployment without a HelmRelease delays later waves.
   beforeEach(() => {
@@ -317,15 +326,6 @@ describe('two waves', () => {
     expect(woken).toEqual([]);
     deployment('a', '2');
     expect(woken).toEqual(['ns/c']);
-  });
-
-  test('if a halt written by version 0.1.0 names two clusters, it is attributed to the first one', () => {
-    const { sha256 = '' } = POLICY.content.accepted ?? {};
-    const annotations = { 'auditpolicy.dev/broke': JSON.stringify({ a: 'late', b: 'late' }) };
-    cache.revisions.upsert(
-      readStoredRevision({ metadata: { ...meta(`audit-policy-${sha256}`), annotations } }),
-    );
-    expect(fleet('ns/c').desired?.halt).toEqual({ namespace: 'ns', cluster: 'a', error: 'late' });
   });
 
   test('a cluster whose reconcile has failed still blocks the next wave', () => {
