@@ -29,9 +29,12 @@ let s: Scenario;
 let reader: Reader;
 let fleet: KubeadmFleet;
 
+const findCommand = (part: string) =>
+  readShownCommands(QUICK_START).find(({ command }) => command.includes(part))!;
+
 /** Runs the quick start's command that contains `part`, and compares its output with the page. */
 async function paste(part: string, code = 0): Promise<void> {
-  const { command, output } = readShownCommands(QUICK_START).find((each) => each.command.includes(part))!;
+  const { command, output } = findCommand(part);
   expect(await reader.run(command)).toEqual({
     code,
     out: expect.stringMatching(toOutputPattern(output)) as unknown,
@@ -116,6 +119,30 @@ test('the canary goes first, and no HelmRelease changes', async () => {
 test("the example folder has the quick start's objects", async () => {
   const { code, out } = await reader.run('kubectl apply -k examples/injection');
   expect([code, out.match(/ unchanged$/gm)?.length]).toEqual([0, 3]);
+});
+
+test("with the guide's flags, the quick start's commands reach a cluster in another namespace", async () => {
+  const other = await KubeadmFleet.start(server, 'team');
+  const objects = [policyManifest('p', REQUEST_RULES), deploymentManifest('edge-1', { auditPolicy: 'p' })];
+  const file = other.writeObjects(
+    ...objects.map((each) => ({ ...each, metadata: { ...(each.metadata as object), namespace: 'team' } })),
+  );
+  const run = (part: string, flag: string) =>
+    reader.run(findCommand(part).command.replace('-n fleet', flag).replace(/-f .*/, `-f ${file}`));
+  try {
+    await other.createCluster('edge-1');
+    await run('kubectl label', '-A');
+    expect((await run('diff', '--all')).out).toContain('1 would be updated');
+    await run('kubectl apply', '');
+    await other.finishWhen('edge-1', true);
+    expect(await run('--watch', '-A')).toEqual({
+      code: 0,
+      out: expect.stringMatching(/team\/edge-1 .* Done/) as unknown,
+    });
+  } finally {
+    await other.stop();
+    await reader.run('kubectl delete -n team --all clusterdeployments,clusters,kubeadmcontrolplanes');
+  }
 });
 
 test("the guide converts a control plane's policy", async () => {
