@@ -35,7 +35,7 @@ a later wave goes first, because the failed writes of an earlier wave are retrie
   writes fail (canary):
     - good-before / remediation
   writes fail for hours (all):
-    - good-before bad-before / flux-kubeadm flux-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed
+    - good-before bad-before / flux-kubeadm flux-rke2 kcm-k0s kcm-hosted class-kubeadm class-rke2 remediation mixed injected
     - good-written / flux-kubeadm flux-rke2 kcm-kubeadm kcm-rke2 class-single mixed
     - good-booting / flux-single flux-k0s flux-hosted kcm-kubeadm kcm-rke2 class-single mixed
     - good-replacing / flux-single flux-k0s kcm-kubeadm kcm-rke2 kcm-k0s class-single mixed
