@@ -146,6 +146,8 @@ export class SimulatedCluster {
   generation = 1;
   /** False until Flux has created the Cluster API objects. */
   isInstalled = true;
+  /** Whether a user has asked Flux to upgrade the release although nothing has changed. That creates a deleted Cluster again. */
+  isUpgradeForced = false;
   /** `new` and `rebuilt` last until the cluster gets its policy. Any other target that the history has created is `recreated`. */
   origin: 'old' | 'new' | 'rebuilt' | 'recreated' = 'old';
   wasRestored = false;
@@ -303,7 +305,7 @@ export class SimulatedCluster {
     }
     if (this.isSuspended) return;
     // Flux finishes the current attempt before it picks up newer values.
-    if (flux.generation !== this.generation && flux.state !== 'working') {
+    if ((flux.generation !== this.generation || this.isUpgradeForced) && flux.state !== 'working') {
       if (now < this.missingUntil || this.isAwaitingPolicy) return;
       this.flux = {
         ...flux,
@@ -313,8 +315,10 @@ export class SimulatedCluster {
         isRolledBack: false,
       };
       const [newest] = flux.history;
-      if (newest?.config === this.config && !newest.isFailed) this.flux.state = 'settled';
+      if (newest?.config === this.config && !newest.isFailed && !this.isUpgradeForced)
+        this.flux.state = 'settled';
       else this.#attempt(now);
+      this.isUpgradeForced = false;
     } else if (flux.state === 'working') {
       const isSeen = traits.kind === 'dark' || plane.accepted.generation === plane.desired.generation;
       if (isSeen && (!traits.waits || this.runs(this.mountedHash))) {

@@ -3,8 +3,9 @@ import { createRandom } from '../support/random.ts';
 import { DEFAULT_TRAITS, type Fault, type SimulatedCluster, type Traits } from './cluster.ts';
 import { followStatus } from './follow-status.ts';
 import { LIMITATIONS } from './limitations.ts';
-import { Invariants, LIMIT } from './invariants.ts';
+import { Invariants, LIMIT, type Report } from './invariants.ts';
 import { RolloutModel, type DeploymentSettings } from './model.ts';
+import { Rebuild, type RebuildKind } from './rebuild.ts';
 import { Teardown, type Order } from './teardown.ts';
 
 /** Scenarios hide clusters and remove their references on purpose. */
@@ -21,7 +22,7 @@ export class Scenario {
   readonly model = new RolloutModel(createRandom(1), { maxConcurrentChanges: LIMIT }, ['ns', 'other']);
   readonly #invariants = new Invariants(this.model, () => undefined);
   readonly #hashes = new Map<string, string>();
-  #teardowns: Teardown[] = [];
+  #teardowns: (Teardown | Rebuild)[] = [];
 
   /** Plays events on a healthy fleet that has just started to run revision A. Fails on any violation, or a limitation that is not tolerated. */
   static async play(fleet: Fleet, events: (scenario: Scenario) => Promise<void>): Promise<void> {
@@ -69,6 +70,13 @@ export class Scenario {
       new Teardown(this.model, cluster, order, (...args) => this.#invariants.report(...args)),
     );
     return cluster;
+  }
+
+  /** Deletes a cluster slowly, and returns when a user has asked for it again. */
+  async rebuild(name: string, kind: RebuildKind, gapMinutes?: number): Promise<void> {
+    const report: Report = (...args) => this.#invariants.report(...args);
+    this.#teardowns.push(new Rebuild(this.model, this.cluster(name), kind, report, gapMinutes));
+    await this.passUntil(() => this.model.clusters.has(name), Infinity);
   }
 
   /** Runs the commands that `status` prints for a halt, and returns how many there were. */

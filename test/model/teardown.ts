@@ -1,9 +1,10 @@
+import { at, getList } from '../../src/api/json.ts';
 import * as kinds from '../../src/api/kinds.ts';
 import { makeUnreachable, withSpec } from '../support/provider/model.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Report } from './invariants.ts';
 import { mergePatch } from './memory-api.ts';
-import { toPath, type RolloutModel } from './model.ts';
+import { toConfigMapPath, toPath, type RolloutModel } from './model.ts';
 import { DELETING } from './objects.ts';
 
 const [CAPI_CLUSTERS] = kinds.CAPI_CLUSTER_VERSIONS;
@@ -13,7 +14,7 @@ export const ORDERS = ['Cluster', 'control plane', 'HelmRelease'] as const;
 export type Order = (typeof ORDERS)[number];
 
 /** The hosts take longer to go than the outage of a single node may last. The user deletes what is left some time later. */
-const MINUTES = { hosts: 20, cluster: 22, configMap: 23, rest: 40 };
+export const MINUTES = { hosts: 20, cluster: 22, configMap: 23, rest: 40 };
 
 /** Deletes a cluster slowly. Its API server stops answering while its objects still exist, as under the real Cluster API. */
 export class Teardown {
@@ -59,7 +60,7 @@ export class Teardown {
       model.api.remove(toPath(kinds.KUBEADM_CONTROL_PLANES, cluster));
     }
     if (minutes === MINUTES.cluster) model.api.remove(toPath(CAPI_CLUSTERS, cluster));
-    if (minutes === MINUTES.configMap) model.loseConfigMap(cluster);
+    if (minutes >= MINUTES.configMap) collectGarbage(model, cluster);
     if (minutes === MINUTES.rest) model.remove(cluster);
     return minutes < MINUTES.rest;
   }
@@ -86,4 +87,16 @@ export class Teardown {
       this.#report('the deletion of a cluster ends its halt', this.#cluster.name);
     this.#halts = after;
   }
+}
+
+/** Deletes a cluster's ConfigMap if none of its owners exists, and otherwise removes the dangling owner references, as Kubernetes does. */
+export function collectGarbage(model: RolloutModel, cluster: SimulatedCluster): void {
+  const [{ api }, path] = [model, toConfigMapPath(cluster)];
+  const configMap = api.objects.get(path);
+  const owners = getList(configMap, 'metadata', 'ownerReferences');
+  const uids = new Set([...api.objects.values()].map((object) => at(object, 'metadata', 'uid')));
+  const ownerReferences = owners.filter((owner) => uids.has(at(owner, 'uid')));
+  if (ownerReferences.length === owners.length) return;
+  if (ownerReferences.length === 0) model.loseConfigMap(cluster);
+  else api.put(path, mergePatch(configMap, { metadata: { ownerReferences } }));
 }
