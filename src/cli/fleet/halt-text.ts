@@ -1,6 +1,7 @@
 import { isObjectName } from '../../api/names.ts';
 import { NO_POLICY } from '../../operator/plan/objects/changes.ts';
 import { HIDDEN_CLUSTER } from '../../operator/plan/objects/revision.ts';
+import { FORCE_RISK } from '../../operator/plan/reports/cluster/commands.ts';
 import { FIX_OR_TAKE_BACK, REVERT_OR_FIX } from '../../operator/plan/reports/cluster/way-back.ts';
 import { formatTime } from '../../text/format.ts';
 import type { Paragraph } from '../output/paragraphs.ts';
@@ -38,12 +39,18 @@ export function describeProtected(waiting: readonly ClusterState[], { isAcrossNa
 
 export function suggestHaltEnd(
   { broke, command, endsBy }: HaltState,
+  clusters: readonly ClusterState[],
   { isAcrossNamespaces }: Layout,
 ): Paragraph[] {
+  if (broke === null && !isAcrossNamespaces && clusters.some(({ canaryWave }) => canaryWave !== undefined))
+    return [
+      'Staging may still be down with the revision, so do not force it. To see the broken cluster, run:',
+      { command: 'kubectl audit-policy status -A' },
+    ];
   if (command === null)
     return ['If the policy is not the cause, repair the broken cluster. The rollout then continues.'];
   if (endsBy === 'changeNow')
-    return ['If the policy is not the cause, try it on one cluster, which it can break too:', { command }];
+    return [`If the policy is not the cause, try it on one cluster, which ${FORCE_RISK}:`, { command }];
   return [
     ...(broke === null && !isAcrossNamespaces
       ? ['To see whether the broken cluster still fails, run:', { command: 'kubectl audit-policy status -A' }]

@@ -263,7 +263,7 @@ export const waveRows = defineRows({ group }, [
     act: (w) => w.createPartner().setReference(null),
     condition: { status: 'False', reason: 'TestAbandoned' },
     message:
-      'Revision <hash> waits, because the clusters that tried it first left it, or were deleted, before it had passed. Revision <deployed> stays deployed. Revert the edit here too. To try it here instead, which can break this cluster, run "kubectl annotate --overwrite clusterdeployment -n <namespace> test-abandoned auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
+      'Revision <hash> waits, because the clusters that tried it first left it, or were deleted, before it had passed. Revision <deployed> stays deployed. Revert the edit here too. To try it here instead, which can break the cluster, and also skips its window and any consent, run "kubectl annotate --overwrite clusterdeployment -n <namespace> test-abandoned auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
   },
   {
     id: 'canary-deleted',
@@ -272,7 +272,7 @@ export const waveRows = defineRows({ group }, [
     act: deleteFirst,
     condition: { status: 'False', reason: 'CanaryDeleted' },
     message:
-      'Revision <hash> waits. Its canary was deleted before the result was known, and the policy may have broken it. Revision <deployed> stays deployed. To make this cluster the canary instead, which can break it, run "kubectl annotate --overwrite clusterdeployment -n <namespace> canary-deleted auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
+      'Revision <hash> waits. Its canary was deleted before the result was known, and the policy may have broken it. Revision <deployed> stays deployed. To make this cluster the canary instead, which can break the cluster, and also skips its window and any consent, run "kubectl annotate --overwrite clusterdeployment -n <namespace> canary-deleted auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
   },
   {
     id: 'canary-chosen',

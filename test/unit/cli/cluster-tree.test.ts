@@ -54,7 +54,8 @@ test('the tree of a cluster that a halt protects has no cross', () => {
     '├─ ► upgrade: in progress',
     '└─ ► control plane: reads revision 22222222, on all nodes',
     '   Why it waits.',
-    '   To try the halted revision here, which can break this cluster too, run:',
+    '   To try the halted revision here, which can break the cluster, and also skips its window and any',
+    '   consent, run:',
     '     kubectl annotate --overwrite clusterdeployment -n ns c auditpolicy.dev/change-now=11111111 --field-manager=flux-client-side-apply',
     '',
   ]);

@@ -4,6 +4,9 @@ import type { DeliveryTarget } from '../../objects/target.ts';
 
 /** This module builds the commands that condition messages suggest. Double quotes set each command off from the surrounding text. */
 
+/** Every text that offers `change-now` has this warning. */
+export const FORCE_RISK = 'can break the cluster, and also skips its window and any consent';
+
 export function formatChangeNowCommand(
   deployment: Pick<ObjectMeta, 'name' | 'namespace'>,
   hash: string,

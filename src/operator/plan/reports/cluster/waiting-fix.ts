@@ -3,7 +3,7 @@ import { isFinished } from '../../objects/changes.ts';
 import { clusterIsBroken } from '../../order/broken.ts';
 import type { Assessment } from '../../progress/assess.ts';
 import { isTestBlocked } from '../../waits.ts';
-import { formatChangeNowCommand } from './commands.ts';
+import { FORCE_RISK, formatChangeNowCommand } from './commands.ts';
 
 /** This module advises an unhealthy cluster whose waiting change may be its repair. */
 
@@ -20,7 +20,7 @@ export function suggestForcedFix(cluster: Assessment, hash: string): string | un
   if (isTestRunning(cluster) || !(awaitsTest(cluster) || mayBeRepair(cluster, hash))) return undefined;
   return joinSentences(
     cluster.quorumWarning,
-    `If the deployed policy is the cause, force the change, on one cluster first. To force it here, which can break this cluster, run ${formatChangeNowCommand(cluster.deployment, hash)}.`,
+    `If the deployed policy is the cause, force the change, on one cluster first. To force it here, which ${FORCE_RISK}, run ${formatChangeNowCommand(cluster.deployment, hash)}.`,
   );
 }
 
