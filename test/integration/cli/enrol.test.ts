@@ -71,6 +71,7 @@ beforeAll(async () => {
   for (const key of ['fleet/staging', '123/no', 'other/staging']) await create(key);
   await create('fleet/audited', { config: OWN_AUDIT });
   await create('fleet/single', { replicas: 1 });
+  await create('fleet/pair', { replicas: 2 });
   await create('fleet/unfit', {
     config: {
       clusterConfiguration: {
@@ -108,12 +109,13 @@ test('the first run names each cluster that it leaves out, and each kind that ha
   const { code, text } = await enrol('audit', '-A', '--first', 'fleet/staging');
   for (const part of [
     /fleet\/single: An update can destroy etcd/,
+    /fleet\/pair: An update can destroy etcd, because it has 2 control-plane nodes/,
     /fleet\/unfit: .*no volume covers/,
     /fleet\/unlabelled: Its control plane needs the label/,
     /fleet\/helm: .* add --flux/,
     /Warning: fleet\/classy would never get the policy/,
     /fleet\/audited: The policy would replace the rules/,
-    /Added 5 clusters .* left out 4/,
+    /Added 5 clusters .* left out 5/,
   ])
     expect(text).toMatch(part);
   expect(code).toBe(1);
