@@ -1,4 +1,4 @@
-import { INJECTED_KIND } from '../../operator/plan/order/member.ts';
+import { INJECTED_KIND } from '../../operator/plan/facts/kind.ts';
 import type { NamespacedName } from './follow.ts';
 
 /** This module says why the clusters of an earlier wave do not test a revision, in the same words for `status` and `diff`. */

@@ -2,7 +2,7 @@ import { evaluateWindows } from '../../operator/plan/objects/window/schedule.ts'
 import { evaluateChangeRules } from '../../operator/plan/order/change-rules.ts';
 import { clusterIsBroken } from '../../operator/plan/order/broken.ts';
 import { assessCluster, type Assessment } from '../../operator/plan/progress/assess.ts';
-import { listSoakedRevisions } from '../../operator/plan/progress/soak.ts';
+import { listInherited, listSoakedRevisions } from '../../operator/plan/progress/soak.ts';
 import { withHalts } from './state/halts.ts';
 import { NO_POLICY } from '../../operator/plan/objects/changes.ts';
 import type { FleetState, Observed, PlanSettings } from '../../operator/plan/types.ts';
@@ -71,8 +71,10 @@ export function assumeTurn(cluster: Assessment): FleetState {
 }
 
 function findSoakSeconds(cluster: Assessment, hash: string): number | null {
-  const { configMap, isInstalled, policy } = cluster;
+  const { isInstalled, policy } = cluster;
   if (policy === undefined || !isInstalled) return 0;
   if (policy.soakMs === undefined) return null;
-  return (listSoakedRevisions(cluster) ?? configMap?.soaked)?.includes(hash) ? 0 : policy.soakMs / 1000;
+  return [...listSoakedRevisions(cluster), ...listInherited(cluster)].includes(hash)
+    ? 0
+    : policy.soakMs / 1000;
 }

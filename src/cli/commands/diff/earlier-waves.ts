@@ -1,6 +1,6 @@
 import { getDesiredHash } from '../../../operator/plan/facts/deployed-state.ts';
 import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
-import { findKind } from '../../../operator/plan/order/member.ts';
+import { findKind } from '../../../operator/plan/facts/kind.ts';
 import type { Observed, PlanSettings } from '../../../operator/plan/types.ts';
 import { findClosestCandidates } from '../../fleet/canary-wave.ts';
 import type { FleetForecast } from '../../fleet/fleet-state.ts';

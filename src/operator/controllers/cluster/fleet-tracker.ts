@@ -87,8 +87,9 @@ export class FleetTracker {
     // Use a timer, because no watch event signals the end of a soak time or of a paused cluster's grace period.
     cluster.delayTimer?.cancel();
     cluster.delayTimer = undefined;
-    if (member?.delaysUntilMs !== undefined && member.delaysUntilMs < Infinity) {
-      const delayMs = Math.max(MIN_WAIT_MS, member.delaysUntilMs - clock.now());
+    const dueMs = Math.min(member?.delaysUntilMs ?? Infinity, member?.proof?.changesAtMs ?? Infinity);
+    if (dueMs < Infinity) {
+      const delayMs = Math.max(MIN_WAIT_MS, dueMs - clock.now());
       cluster.delayTimer = clock.setTimeout(() => this.#update([key]), delayMs);
     }
     return this.#setMember(key, member);

@@ -170,7 +170,7 @@ export function buildSecondOwner({ name, uid }: ClusterDeployment): Owner & { co
   return { apiVersion: K0RDENT_API_VERSION, kind: 'ClusterDeployment', name, uid, controller: false };
 }
 
-function isSecondOwner({ apiVersion, kind, raw }: ObservedOwner): boolean {
+export function isSecondOwner({ apiVersion, kind, raw }: ObservedOwner): boolean {
   return apiVersion === K0RDENT_API_VERSION && kind === 'ClusterDeployment' && raw.controller === false;
 }
 

@@ -34,7 +34,7 @@ export interface Timers {
  */
 const STEPS = { written: 0, applied: 1, begun: 2 };
 
-/** Updates a cluster's timers from the latest observation. Returns undefined if the cluster has no rollout. */
+/** Updates a cluster's timers from the latest observation. Returns undefined if the cluster has no rollout, or is being deleted. */
 export function advanceTimers(
   before: Timers | undefined,
   observed: Observed,
@@ -43,7 +43,7 @@ export function advanceTimers(
 ): Timers | undefined {
   const facts = deriveFacts(observed);
   const { record, target, unreachableUntil } = facts;
-  if (record === undefined || target === undefined) return undefined;
+  if (record === undefined || target === undefined || facts.deletion !== undefined) return undefined;
 
   const subject = `${target.uid}/${target.generation}/${record.hash}`;
   const previous = before?.subject === subject ? before : undefined;

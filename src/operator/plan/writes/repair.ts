@@ -1,4 +1,4 @@
-import { findContent, hasExactContent } from '../facts/deployed-state.ts';
+import { findContent, hasExactContent, isSecondOwner } from '../facts/deployed-state.ts';
 import type { PolicyConfigMap } from '../objects/config-map.ts';
 import { findRestorableRevision } from '../order/restorable.ts';
 import type { Assessment } from '../progress/assess.ts';
@@ -35,14 +35,16 @@ export function repairInPlace(cluster: Assessment): { actions: Action[]; repair?
   };
 }
 
-/** Without the owner that a restore has dropped, the ConfigMap would neither move nor be deleted with its cluster. */
+/** A restore drops the owner, and a rebuild replaces it. The ConfigMap would then neither move nor be deleted with its cluster. */
 function restoreOwner(
   cluster: Assessment,
   configMap: PolicyConfigMap,
   content: ConfigMapContent | undefined,
 ): Action[] {
-  const { isAwaitingCluster, isRestored } = cluster;
-  if (!isRestored || isAwaitingCluster || configMap.owners.length > 0 || content === undefined) return [];
+  const { isAwaitingCluster, isRestored, owner } = cluster;
+  const wasDropped = isRestored && !isAwaitingCluster && configMap.owners.length === 0;
+  const wasReplaced = owner.kind === 'Cluster' && configMap.owners.some(isSecondOwner);
+  if (content === undefined || !(wasDropped || wasReplaced)) return [];
   return writeConfigMap(cluster, true, { content, ...continueRecord(cluster) });
 }
 
