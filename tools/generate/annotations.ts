@@ -49,7 +49,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_CHANGE_NOW,
     BOTH,
     'a hash, or `none`',
-    'Starts one change now, despite the canary, waves, windows, holds and halts ([details](rollout-rules.md#forced-changes)). `status` shows the hash; `none` clears the policy. On a policy, this is for all clusters that reference it. Remove it afterwards, or it also forces a later return to that revision.',
+    'Starts one change now, despite the canary, waves, windows, holds and halts, and without asking for consent ([details](rollout-rules.md#forced-changes)). `status` shows the hash; `none` clears the policy. On a policy, this is for all clusters that reference it. Remove it afterwards, or it also forces a later return to that revision.',
   ],
   [
     ANNOTATION_APPROVED,

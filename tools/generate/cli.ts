@@ -113,7 +113,7 @@ export function renderCliPage(): string {
         [
           code('changeNow'),
           'Otherwise, if a cluster waits for the revision.',
-          'Tries the revision on the first waiting cluster. Its success ends the halt.',
+          'Tries the revision on the first waiting cluster, regardless of its window and consent. Its success ends the halt.',
         ],
         [
           code('removal'),
