@@ -70,6 +70,21 @@ export async function ensureBinaries(options: BuildOptions = {}): Promise<Binari
   return { kubeApiserver: join(folder, 'kube-apiserver'), etcd: join(folder, 'etcd') };
 }
 
+/** Returns the path of Kubernetes' garbage collector, which Go compiles once from the default version's modules. */
+export async function ensureGarbageCollector(log: (line: string) => void = toStderr): Promise<string> {
+  const main = 'garbage-collector';
+  const hash = await hashFolders([main, DEFAULT_VERSION], '');
+  const folder = await fillCache(
+    join('bin', `${main}-${process.platform}-${process.arch}-${hash.slice(0, 12)}`),
+    (dir) => {
+      log('compiling the garbage collector, once');
+      return buildMains([main], DEFAULT_VERSION, dir, log);
+    },
+    () => log('waiting for another process that compiles the garbage collector'),
+  );
+  return join(folder, main);
+}
+
 /** Converts `1.36.3` and `v1.36.3` to `v1.36.3`, also for release candidates. Throws for anything else, because the version becomes part of a path. */
 export function normalizeVersion(version: string): string {
   const match = /^v?(1\.\d+\.\d+(?:-rc\.\d+)?)$/.exec(version);
@@ -114,18 +129,27 @@ async function compile(version: string, name: string, log: (line: string) => voi
   return await fillCache(
     name,
     async (dir) => {
-      const module = join(dir, 'module');
-      for (const main of MAINS) await cp(join(GO_DIR, main), join(module, main), { recursive: true });
       await go(['version']);
       log(`compiling kube-apiserver ${version} and etcd, once: usually 6 to 7 minutes on two cores`);
-      if (isPinned(version)) await cp(join(GO_DIR, version), module, { recursive: true });
-      else await generateModule(version, module);
-      const packages = MAINS.map((main) => `./${main}`);
-      await goBuild({ packages, module, target: dir, flags: buildFlags(version), log });
-      await rm(module, { recursive: true });
+      await buildMains(MAINS, version, dir, log);
     },
     () => log(`waiting for another process that compiles kube-apiserver ${version}`),
   );
+}
+
+async function buildMains(
+  mains: readonly string[],
+  version: string,
+  target: string,
+  log: (line: string) => void,
+): Promise<void> {
+  const module = join(target, 'module');
+  for (const main of mains) await cp(join(GO_DIR, main), join(module, main), { recursive: true });
+  if (isPinned(version)) await cp(join(GO_DIR, version), module, { recursive: true });
+  else await generateModule(version, module);
+  const packages = mains.map((main) => `./${main}`);
+  await goBuild({ packages, module, target, flags: buildFlags(version), log });
+  await rm(module, { recursive: true });
 }
 
 function buildFlags(version: string): string[] {
