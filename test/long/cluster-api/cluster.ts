@@ -63,18 +63,10 @@ export class Cluster {
   /** Creates a cluster, and does not wait for its Machines. */
   static async install(fleet: Fleet, name: string, options: ClusterOptions = {}): Promise<Cluster> {
     const cluster = new Cluster(fleet, name, options);
-    const { api, namespace } = fleet;
-    const { chart, hasPolicy, release } = cluster.#options;
-    cluster.#record(`install the chart ${chart} ${hasPolicy ? 'with the' : 'without a'} policy`);
-    if (chart !== 'clusterclass') await fleet.apply('DevCluster', name, { backend: { inMemory: {} } });
-    // Set the chart only after the operator has written its values, or the first Machine could start without them.
-    const spec = { chartRef: { kind: 'HelmChart', name: 'missing' }, ...release };
-    await api.create(helmReleases(namespace), releaseManifest(name, cluster.#values(), spec));
-    const reference = hasPolicy ? { auditPolicy: POLICY } : {};
-    await api.create(clusterDeployments(namespace), deploymentManifest(name, reference));
-    if (hasPolicy)
-      await until(async () => assert.ok(await cluster.readValuesHash(), 'no policy in the values'));
-    await cluster.#patchRelease({ chartRef: { name: chart } });
+    const reference = cluster.#options.hasPolicy ? { auditPolicy: POLICY } : {};
+    await cluster.#install(() =>
+      fleet.api.create(clusterDeployments(fleet.namespace), deploymentManifest(name, reference)),
+    );
     return cluster;
   }
 
@@ -96,6 +88,11 @@ export class Cluster {
     const output = await fleet.runTool('helm', tool === 'helm' ? 'install' : 'template', ...args);
     if (tool === 'kubectl') await fleet.runTool(tool, 'apply', '-f', fleet.writeFile(`${name}.yaml`, output));
     return cluster;
+  }
+
+  /** Creates a deleted cluster again, for the ClusterDeployment that has remained. */
+  reinstall(): Promise<void> {
+    return this.#install();
   }
 
   buildRelease(spec: object): object {
@@ -274,6 +271,20 @@ export class Cluster {
       assert.deepEqual([dig(JSON.parse(output), 'clusters', 0, 'state'), code], [state, exitCode], output);
     });
     this.#fleet.record(`  status ${this.name}: ${state}, exit code ${exitCode}`);
+  }
+
+  async #install(createDeployment?: () => Promise<unknown>): Promise<void> {
+    const { api, namespace } = this.#fleet;
+    const { chart, hasPolicy, release } = this.#options;
+    this.#record(`install the chart ${chart} ${hasPolicy ? 'with the' : 'without a'} policy`);
+    if (chart !== 'clusterclass')
+      await this.#fleet.apply('DevCluster', this.name, { backend: { inMemory: {} } });
+    // Set the chart only after the operator has written its values, or the first Machine could start without them.
+    const spec = { chartRef: { kind: 'HelmChart', name: 'missing' }, ...release };
+    await api.create(helmReleases(namespace), releaseManifest(this.name, this.#values(), spec));
+    await createDeployment?.();
+    if (hasPolicy) await until(async () => assert.ok(await this.readValuesHash(), 'no policy in the values'));
+    await this.#patchRelease({ chartRef: { name: chart } });
   }
 
   #values(): Record<string, unknown> {

@@ -8,6 +8,7 @@ import { applyClass } from './cluster-class.ts';
 import { DELETION_MINUTE_SECONDS, testSlowDeletion } from './deletion.ts';
 import type { Chart, Fleet, Revision } from './fleet.ts';
 import type { OperatorOptions } from './operator.ts';
+import { testRebuild } from './rebuild.ts';
 import { testPauseBeyondDeadline, testSilentCanary } from './silent-canary.ts';
 import { testStuckDrain } from './stuck-drain.ts';
 import { QUIET_MS } from './until.ts';
@@ -17,6 +18,8 @@ export interface Scenario {
   name: string;
   what: string;
   operator?: OperatorOptions;
+  /** Runs the scenario on a second management cluster, which has Kubernetes' garbage collector. */
+  needsGarbageCollector?: boolean;
   /**
    * @param waitForOtherWorkers resolves when all other scenarios have finished, so that a manager may be stopped. Only one scenario may
    * call it.
@@ -50,6 +53,13 @@ export const SCENARIOS: readonly Scenario[] = [
     what: 'the slow deletion of a soaking cluster halts nothing, the rollout finishes, and undo returns to its revision',
     operator: { minuteSeconds: DELETION_MINUTE_SECONDS },
     run: testSlowDeletion,
+  },
+  {
+    name: 'rebuild',
+    what: 'a rebuilt staging cluster keeps its completed soak time, and a retired cluster leaves no ConfigMap',
+    operator: { minuteSeconds: 20, args: ['--roll-deadline', '24h'] },
+    needsGarbageCollector: true,
+    run: testRebuild,
   },
   {
     name: 'long-pause',
