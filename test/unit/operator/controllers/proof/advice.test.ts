@@ -44,7 +44,6 @@ describe('staging is created with the revision', () => {
   const rebuilt: Story = { ...INJECTED_FLEET, before: remove };
 
   test.each<[string, string, Step]>([
-    ['has not started yet', 'starting', inOrder((s) => s.edit('bad', 'breaks all'), 5, create, 15)],
     ['never starts', 'never-started', inOrder((s) => s.edit('bad', 'breaks all'), 5, create, 150)],
     ['starts and dies', 'died', inOrder((s) => s.edit(), 5, create, 30, setDown(true), 60)],
   ])('if it %s, the advice is a revert, and nothing offers force', (_, name, play) =>
@@ -61,6 +60,14 @@ describe('staging is created with the revision', () => {
       expectGolden(`${GOLDEN}/advice-${name}.txt`, `${status.split(/^CLUSTER/m)[0]!}${readMessage(s)}\n`);
     }),
   );
+
+  test('until its deadline, the advice is to wait, and nothing offers force', () =>
+    Site.start(rebuilt, async (s) => {
+      await inOrder((each) => each.edit('bad', 'breaks all'), 5, create, 15)(s);
+      const status = unwrap(await printView(s, {}));
+      expect(status).toMatch(/Next: Wait/);
+      expect(status + readMessage(s)).not.toMatch(/change-now|abandoned/);
+    }));
 
   test('the conditions follow when staging appears, and when it is deleted again', () =>
     Site.start(rebuilt, async (s) => {
