@@ -263,7 +263,7 @@ export const waveRows = defineRows({ group }, [
     act: (w) => w.createPartner().setReference(null),
     condition: { status: 'False', reason: 'TestAbandoned' },
     message:
-      'Revision <hash> waits, because the clusters that tried it first left it, or were deleted, before it had passed. Revision <deployed> stays deployed. Revert the edit here too. To try it here instead, which can break the cluster, and also skips its window and any consent, run "kubectl annotate --overwrite clusterdeployment -n <namespace> test-abandoned auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
+      'Revision <hash> waits, because the clusters that tried it first left it, or were deleted, before it had passed. Revision <deployed> stays deployed. Unless they are being rebuilt, revert the edit here too. To try it here instead, which can break the cluster, and also skips its window and any consent, run "kubectl annotate --overwrite clusterdeployment -n <namespace> test-abandoned auditpolicy.dev/change-now=<hash> --field-manager=flux-client-side-apply".',
   },
   {
     id: 'canary-deleted',

@@ -41,8 +41,8 @@ export function planRolloutReport(
 }
 
 /** Tenants cannot read the record on the ConfigMap. The copy also carries the history over when the cluster opts out. */
-function copyHistory({ configMap, record, report, target }: Assessment): RolloutHistory {
-  if (!configMap?.changes.length || record === undefined || target === undefined)
+function copyHistory({ configMap, deletion, record, report, target }: Assessment): RolloutHistory {
+  if (!configMap?.changes.length || record === undefined || (target ?? deletion) === undefined)
     return report ?? { changes: [], verified: undefined };
   const verified = record.isVerified ? target : undefined;
   return { changes: [record, ...record.earlier], seen: configMap.seen, verified };

@@ -172,3 +172,46 @@ test('a pause does not make the operator forget a deletion, and says that it pre
     expect(s.model.condition(cluster).reason).toBe('ClusterDeleting');
     expect(getConfigMap(s, 'prod-1', 'prod')).toBeDefined();
   }));
+
+test('beside KCM, a soak time stops although the HelmRelease went while the operator was down', () =>
+  afterEdit(PATHS.KCM!, 20, async (s) => {
+    await s.model.kill();
+    s.model.clock.setTimeout(() => s.model.start(), 120_000);
+    await rebuild(s, 'staging', 'Cluster and HelmRelease', { gapMinutes: SOAK_MINUTES });
+    expect(await openWindow(s, SOAK_MINUTES)).toBe(false);
+  }));
+
+test('production waits without an alert while a rebuilt staging cluster starts', () =>
+  Site.start({ fleet: { staging: { ...STAGING, hasDependency: true, minutes: 8 }, prod: {} } }, async (s) => {
+    await rebuild(s, 'staging', 'Cluster and HelmRelease', { whileGone: () => s.edit() });
+    await s.pass(15);
+    expect(s.model.record(s.get()).state).toBe('rolling');
+    expect([s.hasAlerted, s.hasStarted, s.model.condition(s.get('prod')).reason]).toEqual([
+      false,
+      false,
+      'ChangeQueued',
+    ]);
+  }));
+
+test.each(['Flux', 'KCM'])(
+  'with %s, the printed command creates a deleted cluster with the revert of what broke it',
+  (name) =>
+    Site.start({ fleet: { staging: { ...STAGING, ...PATHS[name] }, prod: PATHS[name]! } }, async (s) => {
+      s.edit('bad', 'breaks all');
+      await s.pass(45);
+      const old = await destroy(s);
+      const annotate = (name: string, value: string) =>
+        s.patch(kinds.CLUSTER_DEPLOYMENTS, 'stage', 'staging', {
+          metadata: { annotations: { [`auditpolicy.dev/${name}`]: value } },
+        });
+      s.edit('first');
+      if (old.traits.hasKcm) annotate('policy', `p-${s.hash}`);
+      await s.pass(3);
+      expect(s.model.condition(old).message).toContain(`change-now=${s.hash}`);
+      annotate('change-now', s.hash);
+      await s.pass(1);
+      s.model.recreate(old);
+      await s.pass(20);
+      expect([s.get().runs(s.hash), s.get().deadNode]).toEqual([true, undefined]);
+    }),
+);
