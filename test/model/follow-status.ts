@@ -4,7 +4,7 @@ import type { Report } from './invariants.ts';
 import type { PolicyName, RolloutModel } from './model.ts';
 import { printStatus } from './status.ts';
 
-const UNDO = /kubectl audit-policy undo -n (\S+) ([pq]) --to (\w+)/g;
+const UNDO = /kubectl audit-policy undo -n (\S+) ([pq])( -A)? --to (\w+)/g;
 const TAKE_BACK = /kubectl patch clusterdeployment -n \S+ (\S+) .*"auditPolicy":null.*/g;
 
 /** Runs the commands with which `status -A` leaves a halted revision, but none that can break a cluster. Returns how many there were. */
@@ -16,7 +16,9 @@ export async function followStatus(model: RolloutModel, report: Report): Promise
   for (const [, namespace, policy] of undos)
     if (!wouldRevertHelp(model, model.getPolicyHash(policy as PolicyName, namespace)))
       report('status advises a revert that returns no cluster to a working policy', status);
-  for (const [, namespace, policy, hash] of undos) model.undo(namespace!, policy as PolicyName, hash!);
+  for (const [, namespace, policy, isAll, hash] of undos)
+    if (isAll) model.revert(policy as PolicyName, hash!);
+    else model.undo(namespace!, policy as PolicyName, hash!);
   for (const [, name] of takeBacks) model.editDeployment(name!, { policy: undefined });
   return undos.length + takeBacks.length;
 }

@@ -25,7 +25,12 @@ export function suggestHaltRecovery(
 ): Paragraph[] {
   const steps = {
     takeBack: () => suggestTakingBack(listFailed(clusters), listUnaudited(clusters), layout),
-    revert: () => suggestRevert([...new Set(halts.flatMap(({ revertCommands }) => revertCommands))], layout),
+    revert: () =>
+      suggestRevert(
+        [...new Set(halts.flatMap(({ revertCommands }) => revertCommands))],
+        listFailed(clusters).length,
+        layout,
+      ),
     none: () => suggestKeeping(halts),
   };
   return [...halts.flatMap(({ etcdStep }) => etcdStep ?? []), ...steps[chooseRecovery(clusters)]()];
@@ -43,11 +48,12 @@ function suggestKeeping(halts: readonly HaltState[]): Paragraph[] {
   ];
 }
 
-function suggestRevert(commands: readonly string[], layout: Layout): Paragraph[] {
+/** @param broken the number of broken clusters. Their commands come first, and none of those is left out. */
+function suggestRevert(commands: readonly string[], broken: number, layout: Layout): Paragraph[] {
   if (commands.length === 0) return ['Revert the edit, or reference a working policy.'];
   return [
     'Revert the edit in Git. If the policy is not in Git, run:',
-    ...listCommands(commands, 'policies', layout),
+    ...listCommands(commands, 'policies', layout, broken),
   ];
 }
 
@@ -65,7 +71,7 @@ function suggestTakingBack(
     ];
   const waiting = unaudited.filter(({ mode }) => mode === 'writer');
   const paths = new Set([...failed, ...waiting].filter(({ injection }) => !injection).map(getStateTerms));
-  const clear = (clusters: readonly ClusterState[]) =>
+  const clear = (clusters: readonly ClusterState[], minimum = 0) =>
     listCommands(
       clusters.map(
         ({ name, namespace }) =>
@@ -73,20 +79,26 @@ function suggestTakingBack(
       ),
       'clusters',
       layout,
+      minimum,
     );
   return [
     `${subject} Correct the policy, or take it back as follows. Keep the ClusterDeployments, because deleting them leaves the bad policy in place.`,
     ...[...paths].map(({ kind, requirement }) => `If their ${kind}s have the ${requirement}, remove it.`),
     `Opt out and clear spec.auditPolicy${waiting.length > 0 ? ', on the waiting clusters first' : ''}. If the field is not in Git, run:`,
     ...clear(waiting),
-    ...clear(failed),
+    ...clear(failed, Infinity),
     'Then run "status" again, which says if you must delete the broken node.',
     `When a cluster has a policy again, remove its annotation ${ANNOTATION_DEFAULT}, so that requirePolicy protects it.`,
   ];
 }
 
-function listCommands(commands: readonly string[], noun: string, { size }: Layout): Paragraph[] {
-  const shown = size === 'all' ? commands : commands.slice(0, MAX_NAMES);
+function listCommands(
+  commands: readonly string[],
+  noun: string,
+  { size }: Layout,
+  minimum: number,
+): Paragraph[] {
+  const shown = size === 'all' ? commands : commands.slice(0, Math.max(MAX_NAMES, minimum));
   return [
     ...shown.map((command) => ({ command })),
     shown.length < commands.length ? `-o wide shows the commands for all ${commands.length} ${noun}.` : '',
