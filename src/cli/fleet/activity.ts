@@ -1,7 +1,7 @@
 import { inProgress, needsYou, waitsFor, type Display } from '../../api/display.ts';
 import { REASONS } from '../../api/reasons.ts';
 import { REPORT_REASONS } from '../../api/report-reasons.ts';
-import type { ClusterState } from './state/cluster-state.ts';
+import { isOrphaned, type ClusterState } from './state/cluster-state.ts';
 import { formatState } from './state/state-names.ts';
 import { isScheduled } from './state/outlook.ts';
 import type { ReportedWait } from '../../operator/plan/reports/cluster/stored-wait.ts';
@@ -10,7 +10,7 @@ import { formatNumber, formatTime } from '../../text/format.ts';
 import { CROSS, INFO_MARK, TICK, WAIT_MARK } from '../output/terminal.ts';
 
 /** The groups of clusters, most urgent first. A cluster without a policy is not done, because it records nothing. */
-export const GROUPS = ['Needs you', 'In progress', 'Waiting', 'Done', 'No policy'] as const;
+export const GROUPS = ['Needs you', 'In progress', 'Waiting', 'Done', 'Not enrolled', 'No policy'] as const;
 export type Group = (typeof GROUPS)[number];
 
 export const MARKS: Readonly<Record<Group, string>> = {
@@ -18,6 +18,7 @@ export const MARKS: Readonly<Record<Group, string>> = {
   'In progress': INFO_MARK,
   Waiting: WAIT_MARK,
   Done: TICK,
+  'Not enrolled': '-',
   'No policy': '-',
 };
 
@@ -81,6 +82,10 @@ export function describeState(state: string): Activity {
 
 export function describeActivity(cluster: ClusterState): Activity {
   const { changes, obstacle, ok, policy, soaksUntil, state, wait } = cluster;
+  if (isOrphaned(cluster))
+    return ok
+      ? { group: 'Not enrolled', detail: 'gets no edits', advice: 'none' }
+      : needsYou('no ClusterDeployment');
   if (ok && policy === null) return { group: 'No policy', detail: '', advice: 'none' };
   if (ok) return { group: 'Done', detail: soaksUntil ? 'soaking' : '', until: soaksUntil, advice: 'none' };
   const activity = obstacle === 'upgrade' ? waitsFor('a Kubernetes upgrade') : describeState(state);

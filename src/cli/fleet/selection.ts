@@ -7,7 +7,7 @@ import { joinSentences } from '../../text/format.ts';
 import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
 import type { PlanSettings } from '../../operator/plan/types.ts';
 import { listUnenrolled } from '../../operator/controllers/unenrolled.ts';
-import { describeUnenrolled } from './enrolment.ts';
+import { describeUnenrolled, isLeftUnhealthy, readLeftHistory } from './enrolment.ts';
 import type { NamespacedName } from './follow.ts';
 import type { OperatorDeployment } from './operator-deployment.ts';
 import { findServingOperator } from './operator-settings.ts';
@@ -74,7 +74,11 @@ export async function selectUnenrolled(
   const operators = selected.length > 0 ? await readOperators() : [];
   return selected.map((each) => {
     const { settings = {} } = findServingOperator(operators, each.cluster.namespace) ?? {};
-    return buildUnenrolledState(each, describeUnenrolled(each, cache, settings));
+    return buildUnenrolledState(each, {
+      ok: !isLeftUnhealthy(each, cache),
+      message: describeUnenrolled(each, cache, settings),
+      history: readLeftHistory(each, cache),
+    });
   });
 }
 

@@ -8,7 +8,7 @@ import {
   startInjectionServer,
   type InjectionServer,
 } from '../../support/injection-server.ts';
-import { capiClusters, helmReleases } from '../../support/kinds.ts';
+import { capiClusters, clusterDeployments, helmReleases } from '../../support/kinds.ts';
 import { buildCluster, KubeadmFleet } from '../../support/kubeadm-fleet.ts';
 import { runPrintedCommand } from '../../support/printed-command.ts';
 import type { Scenario } from '../../support/scenario.ts';
@@ -72,7 +72,9 @@ test('a forgotten Cluster is counted, changes no exit code, causes no write, and
   const { out } = await fleet.run('status');
   expect(out).toContain('1 of 2 clusters done, 1 without a policy');
   await runPrintedCommand(out, 'label', server.server.kubeconfig);
-  await enrol(/create\s+the\s+ClusterDeployment\s+"(\w+)"/.exec(out)![1]!);
+  await enrol(
+    /write\s+the\s+ClusterDeployment\s+"(\w+)"\s+with:?\s+"?kubectl audit-policy enrol /.exec(out)![1]!,
+  );
   await expectUnenrolled();
 });
 
@@ -146,4 +148,31 @@ test('after a bad first policy, the printed commands pass requirePolicy, and rem
     await runPrintedCommand(out, `${name} --type=merge`, server.server.kubeconfig);
   await eventually(async () => expect(await fleet.readInjected('a')).toBeUndefined());
   await s.waitForNoCondition('b');
+});
+
+test('a cluster whose ClusterDeployment was pruned still has its policy, and gets no edits', async () => {
+  await fleet.createLabelled('a');
+  await enrol('a');
+  await s.api.delete(clusterDeployments(s.namespace, 'a'));
+  await expectUnenrolled('a');
+  const { code, out } = await fleet.run('status');
+  expect(code).toBe(0);
+  expect(out).toMatch(/^a +\w{8}\(unconfirmed\) .* Not enrolled: gets no edits$/m);
+  expect(out).toContain('kubectl audit-policy enrol FOLDER');
+  expect(out).not.toMatch(/No policy|without a policy/);
+});
+
+test('pruning the ClusterDeployment of a broken cluster does not hide that it is broken', async () => {
+  await s.restartOperator({ settings: { injection: true, pollIntervalMs: 300, rollDeadlineMs: 2000 } });
+  await fleet.createLabelled('a');
+  await s.fleet.createDeployment('a', { auditPolicy: 'p' });
+  await fleet.breakUpdate('a');
+  await s.waitFor('a', 'False', 'RolloutFailed');
+  await s.api.delete(clusterDeployments(s.namespace, 'a'));
+  const { code, out } = await fleet.run('status');
+  expect(code).toBe(1);
+  expect(out.replaceAll(/\s+/g, ' ')).toMatch(
+    /unhealthy, and that revision may be the cause.*Needs you: no ClusterDeployment/,
+  );
+  expect((await fleet.run('status', 'a')).out).toContain('broke the control plane');
 });

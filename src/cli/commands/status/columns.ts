@@ -31,8 +31,10 @@ export function listColumns(isWide: boolean, now: () => number): Column<ClusterS
   return columns.filter((column) => isWide || !column.isWide);
 }
 
-function formatDesiredCell({ policy, running }: ClusterState): string {
-  return policy === null && running !== null ? NO_POLICY : orDash(policy?.hash);
+function formatDesiredCell({ policy, running, state }: ClusterState): string {
+  return policy === null && running !== null && state !== 'NoClusterDeployment'
+    ? NO_POLICY
+    : orDash(policy?.hash);
 }
 
 function formatDeliveredCell(cluster: ClusterState): string {
