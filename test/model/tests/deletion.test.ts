@@ -1,3 +1,4 @@
+import { restoreBackup } from '../backup.ts';
 import type { Traits } from '../cluster.ts';
 import { Scenario } from '../scenario.ts';
 import { printStatus } from '../status.ts';
@@ -74,4 +75,15 @@ test('a cluster that is created again under the same name gets its policy', () =
     s.model.create('edge', old.traits, s.model.deployments.get('edge')!, 'ns');
     await s.pass(1);
     expect(s.written('edge')).toBe('A');
+  }));
+
+test('a Cluster that was once restored from a backup still counts as deleted when it has gone', () =>
+  Scenario.play({ edge: {}, other: {} }, async (s) => {
+    await s.model.kill();
+    restoreBackup(s.model);
+    s.model.start();
+    await s.pass(60);
+    const old = s.deleteSlowly('edge', 'Cluster');
+    await s.pass(30);
+    expect(s.model.condition(old).reason).toBe('ClusterDeleting');
   }));
