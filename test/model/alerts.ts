@@ -26,6 +26,11 @@ export class Alerts {
     this.#isBusy = isBusy;
   }
 
+  /** Whether the expression of any alert was true at the last evaluation. */
+  get isPending(): boolean {
+    return this.#since.size > 0;
+  }
+
   /** Returns the alerts that fire. Call this once per minute. */
   evaluate(): string[] {
     const { now } = this.#model;

@@ -150,6 +150,8 @@ export class SimulatedCluster {
   isUpgradeForced = false;
   /** `new` and `rebuilt` last until the cluster gets its policy. Any other target that the history has created is `recreated`. */
   origin: 'old' | 'new' | 'rebuilt' | 'recreated' = 'old';
+  /** The cluster that had this ClusterDeployment before a rebuild. */
+  predecessor: SimulatedCluster | undefined;
   wasRestored = false;
   isControlPlaneDeleting = false;
   /** False until Helm has applied the chart to an adopted cluster. */

@@ -8,7 +8,7 @@ import { EVENTS } from './events.ts';
 import { EVERYDAY_EVENTS } from './everyday.ts';
 import { REACTION_EVENTS } from './reactions.ts';
 import { Simulation, type Observers, type Setup } from './simulation.ts';
-import { TURNOVER_EVENTS } from './turnover.ts';
+import { REBUILD_EVENTS, TURNOVER_EVENTS } from './turnover.ts';
 import { WAVE_EVENTS } from './wave-events.ts';
 import { WINDOW_EVENTS } from './windows.ts';
 
@@ -23,6 +23,7 @@ export const ALL_EVENTS = {
   ...REACTION_EVENTS,
   ...ADOPTION_EVENTS,
   ...TURNOVER_EVENTS,
+  ...REBUILD_EVENTS,
 };
 
 /** A history that does not depend on the random generator. `choices` are the results of the event's calls to `upTo` and `pick`. */

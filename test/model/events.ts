@@ -17,7 +17,8 @@ export interface History {
   blackoutUntil: number;
   /** How long the operator stays down after it is killed between two writes. */
   restartMinutes: number;
-  teardowns: Teardown[];
+  /** The deletions and rebuilds that are under way. */
+  teardowns: Pick<Teardown, 'step'>[];
 }
 
 export type Event = (play: History, cluster: SimulatedCluster) => void;

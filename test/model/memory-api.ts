@@ -47,6 +47,16 @@ export class MemoryApi implements Transport {
     return stored;
   }
 
+  /** Returns a server with the same objects and faults, whose writes do not affect this one. */
+  fork(now: () => number): MemoryApi {
+    const { admit, isWriteFailing, read } = this;
+    const copy = Object.assign(new MemoryApi(now), { admit, isWriteFailing, read });
+    copy.#version = this.#version;
+    for (const [path, object] of this.objects) copy.objects.set(path, object);
+    for (const path of this.pending) copy.pending.add(path);
+    return copy;
+  }
+
   reveal(path: string): void {
     const object = this.objects.get(path);
     if (this.pending.delete(path) && object) this.put(path, object);

@@ -37,17 +37,16 @@ export class Rebuild {
     this.#teardown = new Teardown(model, cluster, kind === 'Cluster' ? 'Cluster' : 'HelmRelease', report);
   }
 
-  /** Call this once per minute. Returns false when the new cluster is installed, or has been reported. */
+  /** Call this once per minute. Returns false when nothing is left to check here. The end of a history checks that every cluster runs. */
   step(): boolean {
     const model = this.#model;
     if (model.now <= this.#goneAt) this.#teardown.step();
     else collectGarbage(model, this.#old);
     if (model.now < this.#goneAt + this.#gapMinutes) return true;
     const cluster = (this.#new ??= model.recreate(this.#old));
-    if (cluster.isInstalled || model.clusters.get(cluster.name) !== cluster) return false;
-    const isAble =
-      model.isUp && !model.isOutOfReach(cluster) && !model.deployments.get(cluster.name)?.isPaused;
-    this.#blockedMinutes = isAble && model.awaitsConfigMap(cluster) ? this.#blockedMinutes + 1 : 0;
+    if (!model.awaitsConfigMap(cluster) || model.clusters.get(cluster.name) !== cluster) return false;
+    if (model.isOutOfReach(cluster) || model.deployments.get(cluster.name)?.isPaused) return false;
+    this.#blockedMinutes = model.isUp ? this.#blockedMinutes + 1 : 0;
     if (this.#blockedMinutes <= PATIENCE_MINUTES) return true;
     this.#report(
       'a rebuilt cluster does not come up',
@@ -82,10 +81,10 @@ export async function rebuild(
   );
   const goneAt = model.now + MINUTES.configMap;
   const deadline = goneAt + (gapMinutes ?? 0) + 120;
-  for (let isRunning = true; isRunning;) {
+  for (let isRunning = true; isRunning || !model.clusters.get(name)?.isInstalled;) {
     assert.ok(model.now < deadline, `${name} is not installed: ${model.condition(cluster).message}`);
     await fleet.pass(1);
-    isRunning = process.step();
+    isRunning &&= process.step();
     if (model.now === goneAt) await whileGone?.();
   }
 }

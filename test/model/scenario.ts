@@ -115,6 +115,7 @@ export class Scenario {
     for (let minute = 0; minute < minutes; minute += 1) {
       await this.model.pass();
       this.#invariants.check();
+      await this.#invariants.restart.check();
       this.#teardowns = this.#teardowns.filter((teardown) => teardown.step());
     }
   }

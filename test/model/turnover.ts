@@ -1,5 +1,7 @@
 import { DEFAULT_TRAITS } from './cluster.ts';
 import { onCanary, type Event } from './events.ts';
+import type { Report } from './invariants.ts';
+import { Rebuild, REBUILDS } from './rebuild.ts';
 import { ORDERS, Teardown } from './teardown.ts';
 
 const MAX_CLUSTERS = 8;
@@ -36,4 +38,20 @@ export const TURNOVER_EVENTS: Readonly<Record<string, Event>> = {
     play.model.edit('p', {}, 'breaks some');
     enrol(true)(play, cluster);
   },
+};
+
+const rebuild: Event = ({ invariants, model, pick, teardowns, upTo }, cluster) => {
+  if (cluster.traits.kind === 'dark' || !cluster.isInstalled || model.clusters.size < 2) return;
+  if (model.isBeingRestored(cluster)) return;
+  const report: Report = (...args) => invariants.report(...args);
+  const [kind, gapMinutes] = [pick(REBUILDS), 1 + upTo(30)];
+  // README.md lists this case under "What the tests do not check".
+  if (kind === 'Cluster' && cluster.traits.adoption === 'two commits' && cluster.isAwaitingPolicy) return;
+  teardowns.push(new Rebuild(model, cluster, kind, report, gapMinutes));
+};
+
+/** Clusters that are deleted and created again under the same ClusterDeployment. */
+export const REBUILD_EVENTS: Readonly<Record<string, Event>> = {
+  'a cluster is rebuilt': rebuild,
+  'the canary is rebuilt': onCanary(rebuild),
 };

@@ -87,7 +87,7 @@ export class WaveInvariants {
       this.#report('a later wave follows clusters that are all down', cluster.name);
     if (wasReady < this.#model.now - 1) return;
     const soakMinutes = getSoakMinutes(this.#model, cluster);
-    const hasSoaked = (this.#soakedMinutes.get(cluster)?.get(hash) ?? 0) >= soakMinutes;
+    const hasSoaked = this.#getSoakedMinutes(cluster, hash) >= soakMinutes;
     this.#rollouts.set(cluster, { hash, generation, soakMinutes, hasSoaked });
     this.#checkOrder(cluster, hash);
   }
@@ -133,6 +133,14 @@ export class WaveInvariants {
   forget(cluster: SimulatedCluster): void {
     this.#rollouts.delete(cluster);
     this.#ready.delete(cluster);
+  }
+
+  /** In the canary wave, a rebuilt cluster keeps the soak times of its predecessor. */
+  #getSoakedMinutes(cluster: SimulatedCluster, hash: string): number {
+    const { predecessor } = cluster;
+    const inherits = predecessor && getWave(this.#model, cluster) <= (this.#model.canaryWave ?? -Infinity);
+    const own = this.#soakedMinutes.get(cluster)?.get(hash) ?? 0;
+    return Math.max(own, inherits ? this.#getSoakedMinutes(predecessor, hash) : 0);
   }
 
   #measureSoak(cluster: SimulatedCluster, hash: string | undefined): void {

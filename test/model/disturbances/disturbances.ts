@@ -3,6 +3,7 @@ import type { Restore } from '../backup.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 import { ALL_EVENTS } from '../event-list.ts';
 import { edit, restore } from '../events.ts';
+import { REBUILDS } from '../rebuild.ts';
 import type { Simulation } from '../simulation.ts';
 import { ORDERS } from '../teardown.ts';
 
@@ -210,4 +211,10 @@ export const DISTURBANCES: readonly Disturbance[] = [
     end: event('a running cluster is enrolled, and its first policy breaks it'),
     followsStatus: true,
   },
+  ...REBUILDS.flatMap((kind, index) =>
+    ['canary', 'production'].map((who) => ({
+      ...hit(who, `a rebuild of the ${kind}`),
+      start: event('a cluster is rebuilt', index),
+    })),
+  ),
 ];

@@ -2,7 +2,13 @@ import { readFileSync } from 'node:fs';
 import { sampleOrFull } from '../../support/sample-size.ts';
 import { playEventList } from '../event-list.ts';
 import { CEILINGS, countAllowed, isLimitation, LIMITATIONS } from '../limitations.ts';
-import { FIRST_INJECTION_SEED, FIRST_PROOF_SEED, FIRST_TURNOVER_SEED, playHistory } from '../history.ts';
+import {
+  FIRST_INJECTION_SEED,
+  FIRST_PROOF_SEED,
+  FIRST_REBUILD_SEED,
+  FIRST_TURNOVER_SEED,
+  playHistory,
+} from '../history.ts';
 import { REGRESSIONS } from '../regressions.ts';
 
 /** `npm run test:long -- --only rollout-model` runs many more histories, and can print a single history. */
@@ -22,6 +28,7 @@ describe.each([
   ['injected clusters', FIRST_INJECTION_SEED],
   ['clusters that come and go', FIRST_TURNOVER_SEED],
   ['a canary wave', FIRST_PROOF_SEED],
+  ['rebuilds', FIRST_REBUILD_SEED],
 ])('with %s', (_, first) => {
   test.each(SEEDS.slice(0, sampleOrFull(4, 100)).map((seed) => first + seed))(
     'random history %i violates no rollout invariant',
