@@ -215,3 +215,16 @@ test.each(['Flux', 'KCM'])(
       expect([s.get().runs(s.hash), s.get().deadNode]).toEqual([true, undefined]);
     }),
 );
+
+test('the printed command creates a deleted cluster whose HelmRelease waits for its first policy', () =>
+  Site.start({ before: (s) => s.set({ isPaused: true }) }, async (s) => {
+    s.edit();
+    s.add('late', { hasDependency: true });
+    await s.pass(5);
+    const old = await destroy(s, 'late');
+    expect(s.model.condition(old).message).toMatch(new RegExp(`waits for a policy.*change-now=${s.hash}`));
+    s.model.recreate(old);
+    s.set({ changeNow: s.hash }, 'late');
+    await s.pass(20);
+    expect(s.get('late').runs(s.hash)).toBe(true);
+  }));
