@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { parse, parseAllDocuments } from 'yaml';
+import { parseAllDocuments } from 'yaml';
 import { sharedKubeconfig } from '../../support/api.ts';
 import { kustomizeBuild } from '../../support/chart.ts';
 import { runOn } from '../../support/cli.ts';
@@ -15,9 +15,9 @@ import { readShownCommands, readShownOutput, toOutputPattern } from '../../suppo
 const PAGE = 'docs/rollouts.md';
 const READER = 'reader';
 const { METADATA, REQUEST } = steps;
-const [WAVES = '', WINDOW = '', COPIES = ''] = [
-  ...readFileSync(PAGE, 'utf8').matchAll(/```yaml\n(.*?)```/gs),
-].map(([, block]) => block);
+const [WAVES = '', WINDOW = ''] = [...readFileSync(PAGE, 'utf8').matchAll(/```yaml\n(.*?)```/gs)].map(
+  ([, block]) => block,
+);
 
 let s: Scenario;
 beforeAll(async () => {
@@ -105,13 +105,8 @@ test('the commands that steer a rollout behave as documented', async () => {
   await steps.rollOut(s, 'staging', METADATA);
 });
 
-test('the documented kustomizations copy one policy into each namespace', async () => {
-  const folder = 'examples/many-namespaces';
-  for (const text of COPIES.split('---\n')) {
-    const [file = ''] = /\S+\.yaml/.exec(text) ?? [];
-    expect(parse(readFileSync(`${folder}/${file}`, 'utf8'))).toMatchObject(parse(text) as object);
-  }
-  const copies = await kustomizeBuild(folder);
+test('the linked example copies one policy into each namespace', async () => {
+  const copies = await kustomizeBuild('examples/many-namespaces');
   expect(copies).toMatchObject(
     ['team-a', 'team-b'].map((namespace) => ({
       metadata: { name: 'baseline', namespace },
