@@ -1,0 +1,28 @@
+import { resolve } from 'node:path';
+import { getList } from '../../../api/json.ts';
+import type { Kustomization, KustomizationReader } from '../../input/kustomizations.ts';
+
+export const MANIFEST_NAME = /\.(?:ya?ml|json)$/;
+
+/**
+ * Returns the absolute path of each local file and folder that kustomize reads for a folder, including the folder itself. The values are
+ * the kustomizations that transform the objects of that path.
+ */
+export async function traceBuild(
+  reader: KustomizationReader,
+  folder: string,
+): Promise<Map<string, Set<Kustomization>>> {
+  const paths = new Map<string, Set<Kustomization>>();
+  const visit = async (path: string, parents: readonly Kustomization[]): Promise<void> => {
+    const own = MANIFEST_NAME.test(path) ? undefined : await reader.readFolder(path);
+    if (own && parents.includes(own)) return;
+    const chain = own ? [...parents, own] : parents;
+    const known = paths.get(path) ?? new Set();
+    for (const each of chain) known.add(each);
+    paths.set(path, known);
+    for (const entry of ['resources', 'bases', 'components'].flatMap((field) => getList(own?.value, field)))
+      await visit(resolve(path, String(entry)), chain);
+  };
+  await visit(resolve(folder), []);
+  return paths;
+}

@@ -1,0 +1,49 @@
+import { FLUX_SAFE_FLAG } from '../../../api/names.ts';
+import { INJECTION_SELECTOR } from '../../../operator/plan/objects/injection-target.ts';
+import { quoteShellWord } from '../../../text/escape.ts';
+import { listNames } from '../../fleet/names.ts';
+import type { Paragraph } from '../../output/paragraphs.ts';
+import type { Candidate, Survey } from './candidates.ts';
+import type { Folder } from './folder.ts';
+import { KUSTOMIZATION, type Enrolled } from './layout.ts';
+
+/** Gives each reason once, with the commands that label exactly those control planes. */
+export function describeLeftOut(left: readonly Candidate[], survey: Survey): Paragraph[] {
+  return [...Map.groupBy(left, ({ obstacle }) => obstacle)].flatMap(([obstacle = '', group]) => [
+    `${listNames(group, true, Infinity)}: ${obstacle}`,
+    ...listLabelTargets(group, survey).map((target) => ({
+      command: `kubectl label kubeadmcontrolplane ${target} ${INJECTION_SELECTOR} --overwrite ${FLUX_SAFE_FLAG}`,
+    })),
+  ]);
+}
+
+/** The label stops the edits of a cluster on another delivery path, so `--all` must reach no other control plane. */
+function listLabelTargets(group: readonly Candidate[], { namespace, unlabelledCount }: Survey): string[] {
+  const planes = group.flatMap((each) => (each.planeToLabel ? { ...each, name: each.planeToLabel } : []));
+  if (
+    planes.length > 1 &&
+    new Set(planes.map((each) => `${each.namespace}/${each.name}`)).size === unlabelledCount
+  )
+    return [`${namespace === undefined ? '-A' : `-n ${namespace}`} --all`];
+  return [...Map.groupBy(planes, (each) => each.namespace)].map(
+    ([own, each]) => `-n ${own} ${each.map(({ name }) => quoteShellWord(name)).join(' ')}`,
+  );
+}
+
+export function describeNotes(added: readonly Candidate[], { policy }: Enrolled): string[] {
+  const describe = ({ note, runningHash }: Candidate) => {
+    if (runningHash === undefined) return note;
+    const effect =
+      runningHash === policy.content.accepted?.hash
+        ? 'The rules are the same, so nothing restarts.'
+        : "The folder's rules differ, so its control plane will be updated.";
+    return `It still has the policy of an earlier ClusterDeployment. ${effect} If it had a wave or a window, add that to its manifest.`;
+  };
+  return [...Map.groupBy(added, describe)].flatMap(([note, group]) =>
+    note ? `${listNames(group, true, Infinity)}: ${note}` : [],
+  );
+}
+
+export function describeMissingNamespace(folder: Folder, name: string): string {
+  return `Namespace "${name}" does not exist or is being deleted. Flux applies nothing from a folder with a missing namespace. If it is retired, remove namespaces/${name} from ${folder.locate(KUSTOMIZATION)}, and delete that subfolder. Otherwise create the namespace.`;
+}

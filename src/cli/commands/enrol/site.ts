@@ -1,0 +1,44 @@
+import { NAMESPACES } from '../../../api/kinds.ts';
+import { FIELD_MANAGER } from '../../../api/names.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import { findOperator, locateOperator } from '../../fleet/operator.ts';
+import { readFleet } from '../../fleet/read-fleet.ts';
+import type { Session } from '../../fleet/session.ts';
+import { UsageError } from '../../io.ts';
+import type { Survey } from './candidates.ts';
+import type { Site } from './staging.ts';
+
+/** Reads the operator and all namespaces, because the staging cluster can be outside the namespace that -n selects. */
+export async function readSite(session: Session, { cache, namespace }: Survey): Promise<Site> {
+  const location = locateOperator({ operatorName: FIELD_MANAGER });
+  const { deployments: operators } = await findOperator(session, location);
+  if (namespace === undefined) return { cache, onlyNamespace: undefined, operators };
+  try {
+    const all = await readFleet(session, { namespace: undefined, isReadOnly: true });
+    if (!all.areClustersHidden && !all.areControlPlanesHidden)
+      return { cache: all.cache, onlyNamespace: undefined, operators };
+  } catch (error) {
+    // A tenant cannot list other namespaces.
+    if (!(error instanceof UsageError)) throw error;
+  }
+  return { cache, onlyNamespace: namespace, operators };
+}
+
+/** Returns the namespaces that do not exist or are being deleted. A namespace that the user cannot read is not among them. */
+export async function listMissingNamespaces(
+  { client }: Session,
+  namespaces: Iterable<string>,
+  { cache }: Site,
+): Promise<string[]> {
+  const inUse = new Set(cache.clusters.list().flatMap((each) => (each.deleting ? [] : each.namespace)));
+  const missing: string[] = [];
+  for (const name of [...namespaces].filter((each) => !inUse.has(each)))
+    try {
+      const found = await client.find(NAMESPACES, { name });
+      if (found === undefined || readObjectMeta(found).deleting) missing.push(name);
+    } catch (error) {
+      if (!isKubeError(error, 'Forbidden')) throw error;
+    }
+  return missing;
+}

@@ -1,0 +1,138 @@
+import { findCapiCluster } from '../../../operator/controllers/cluster/find-cluster.ts';
+import type { ClusterStore } from '../../../operator/controllers/cluster-store.ts';
+import { INJECTED_KIND } from '../../../operator/plan/facts/kind.ts';
+import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
+import { formatKind } from '../../fleet/canary-wave.ts';
+import { listNames, MAX_NAMES } from '../../fleet/names.ts';
+import type { OperatorDeployment } from '../../fleet/operator-deployment.ts';
+import { findServingOperator } from '../../fleet/operator-settings.ts';
+import { UsageError } from '../../io.ts';
+import type { Candidate } from './candidates.ts';
+import { FIRST_WAVE, type Enrolled } from './layout.ts';
+
+/** This module finds the staging clusters that can test the folder's policy for the new clusters, in the folder or elsewhere in the fleet. */
+
+export interface Site {
+  cache: ClusterStore;
+  /** Set if the user can read only this namespace. */
+  onlyNamespace: string | undefined;
+  operators: readonly OperatorDeployment[];
+}
+
+interface Tester {
+  key: string;
+  name: string;
+  namespace: string;
+  isInFolder: boolean;
+  obstacle?: string | undefined;
+}
+
+/**
+ * Returns the warnings about the clusters that have no staging cluster in the folder.
+ * @param first the keys that --first has named
+ * @throws UsageError if a new folder has no staging cluster at all, or if a cluster that --first has named cannot test the policy
+ */
+export function checkStaging(
+  added: readonly Candidate[],
+  first: ReadonlySet<string>,
+  enrolled: Enrolled,
+  site: Site,
+): string[] {
+  const { canaryWave, name } = enrolled.policy;
+  if (canaryWave === undefined) return [];
+  const testers = listTesters(added, first, enrolled, site);
+  const getScope = ({ namespace }: { namespace: string }) => {
+    const operator = findServingOperator(site.operators, namespace);
+    return operator?.settings.rolloutScope === 'namespace' ? namespace : `/${operator?.namespace ?? ''}`;
+  };
+  const groups = Map.groupBy(added, (each) => [findKind(site, each.key), getScope(each)].join());
+  const results = [...groups.values()].map((group) => {
+    const [sample] = group as [Candidate];
+    const judge = (tester: Tester) => {
+      const kind = findKind(site, tester.key);
+      if (tester.obstacle !== undefined) return tester.obstacle;
+      if (kind !== findKind(site, sample.key)) return `is of another kind (${formatKind(kind)})`;
+      return getScope(tester) === getScope(sample) ? undefined : 'is in another rollout scope';
+    };
+    const judged = testers.map((tester) => ({ ...tester, obstacle: judge(tester) }));
+    return { group, sample, judged, able: judged.filter(({ obstacle }) => obstacle === undefined) };
+  });
+  const unread = site.onlyNamespace && `You can read only namespace "${site.onlyNamespace}".`;
+  const isTested = (key?: string) =>
+    results.some(({ able }) => able.some((each) => each.key === (key ?? each.key)));
+  const unable = [...first].find(
+    (key) => site.cache.deployments.get(key) && !enrolled.deployments.has(key) && !isTested(key),
+  );
+  if (enrolled.isNew && added.length === 0)
+    throw new UsageError('there is no cluster to enrol, so nothing was written.');
+  if ((enrolled.isNew && !isTested()) || (unable !== undefined && added.length > 0))
+    throw new UsageError(
+      [
+        'no cluster could test the policy, so nothing was written.',
+        ...describeObstacles((results[0]?.judged ?? []).filter(({ key }) => key === (unable ?? key))),
+        unread ?? [],
+        'Among the clusters to enrol, name a staging cluster with --first. Otherwise production could be the first to try an edit.',
+      ]
+        .flat()
+        .join(' '),
+    );
+  return results.flatMap(({ able, group, judged, sample }) => {
+    if (able.some(({ isInFolder }) => isInFolder)) return [];
+    const [names, kind] = [listNames(group, true), formatKind(findKind(site, sample.key))];
+    if (able.length > 0)
+      return `${names} will get only the rules that have passed on ${listNames(able, true)}, with the soak time that applies there. That is outside this folder, so make each edit of "${name}" in the policy there too.`;
+    if (unread)
+      return `It is unknown whether a staging cluster of the same kind (${kind}) tests the policy for ${names}. ${unread} After the commit, "kubectl audit-policy status" shows whether one does.`;
+    return [
+      `${names} would never get the policy without a staging cluster of that kind (${kind}) that can test it, and there is none now.`,
+      ...describeObstacles(judged),
+      `Enrol such a staging cluster with --first. Only if one of these clusters is not production, give it the annotation auditpolicy.dev/wave: "${canaryWave}" in its manifest instead.`,
+    ].join(' ');
+  });
+}
+
+function describeObstacles(testers: readonly Tester[]): string[] {
+  return testers.slice(0, MAX_NAMES).map(({ key, obstacle = '' }) => `${key} ${obstacle}.`);
+}
+
+/** The folder's manifests count instead of their live objects, because the commit replaces those. */
+function listTesters(
+  added: readonly Candidate[],
+  first: ReadonlySet<string>,
+  { deployments, policy }: Enrolled,
+  site: Site,
+): Tester[] {
+  const { cache, operators } = site;
+  const { canaryWave = FIRST_WAVE } = policy;
+  const findObstacle = (deployment: ClusterDeployment, isInFolder: boolean) => {
+    const { auditPolicy = '', deleting, dryRun, key, namespace, paused } = deployment;
+    if (deployment.wave > canaryWave) return `is in a wave after ${canaryWave}`;
+    if (cache.targets.get(key) === undefined) return 'does not exist, or has no delivery path';
+    if (isInFolder && auditPolicy === policy.name) return undefined;
+    const used = cache.policies.get(`${namespace}/${auditPolicy}`);
+    if (used?.content.accepted === undefined) return 'has no valid policy';
+    if (used.content.accepted.hash !== policy.content.accepted?.hash)
+      return 'has other rules, which a new folder can take with -f';
+    if (deleting || findCapiCluster(cache, key)?.deleting) return 'is being deleted';
+    if (operators.length > 0 && !findServingOperator(operators, namespace))
+      return 'is not watched by the operator';
+    return paused || dryRun || used.paused ? 'is paused' : undefined;
+  };
+  const live = cache.deployments.list().filter(({ key }) => !deployments.has(key));
+  return [
+    ...added
+      .filter(({ key }) => first.has(key) && canaryWave >= FIRST_WAVE)
+      .map(({ key, name, namespace }) => ({ key, name, namespace, isInFolder: true })),
+    ...[...deployments.values(), ...live]
+      .filter(({ key, wave }) => wave <= canaryWave || first.has(key))
+      .map((each) => {
+        const { key, name, namespace } = each;
+        const isInFolder = deployments.has(key);
+        return { key, name, namespace, isInFolder, obstacle: findObstacle(each, isInFolder) };
+      }),
+  ];
+}
+
+function findKind({ cache }: Site, key: string): string | undefined {
+  return cache.targets.get(key)?.injection ? INJECTED_KIND : findCapiCluster(cache, key)?.controlPlane?.kind;
+}
