@@ -1,6 +1,9 @@
 import { at, getList, getString, isObject, type JsonObject } from '../../api/json.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 import { ANNOTATION_POLICY, FIELD_MANAGER } from '../../api/names.ts';
+import type { KubeClient } from '../../framework/kube/client.ts';
+import { isKubeError } from '../../framework/kube/errors.ts';
+import { listAll } from '../../framework/kube/list-all.ts';
 import { getAnnotation, readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
 import { reviewSettings } from '../../operator/webhook/settings-review.ts';
 
@@ -19,9 +22,29 @@ export class LiveObjects {
       this.#objects.set(`${kind} ${readObjectMeta(raw).key}`, raw);
   };
 
+  get(kind: string, key: string): unknown {
+    return this.#objects.get(`${kind} ${key}`);
+  }
+
+  /** Returns the objects of a kind, sorted by key. */
+  list(kind: string): unknown[] {
+    const ids = [...this.#objects.keys()].filter((id) => id.startsWith(`${kind} `));
+    return ids.sort().map((id) => this.#objects.get(id));
+  }
+
+  /** Adds the objects of all namespaces, as far as the user can read them. */
+  async addAllNamespaces(client: KubeClient): Promise<void> {
+    try {
+      for (const kind of [CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS])
+        await listAll(client, kind, {}, (raw) => this.add(raw, kind.kind));
+    } catch (error) {
+      if (!isKubeError(error)) throw error;
+    }
+  }
+
   readonly merge = (manifest: unknown, kind: string): unknown => {
     const { key } = readObjectMeta(manifest);
-    const live = this.#objects.get(`${kind} ${key}`);
+    const live = this.get(kind, key);
     const merged = mergeManifest(manifest, live);
     if (kind === CLUSTER_AUDIT_POLICIES.kind)
       this.policyWarnings.set(

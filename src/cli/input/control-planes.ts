@@ -12,6 +12,10 @@ export interface InjectedCluster {
   controlPlane: LabelledControlPlane;
 }
 
+export function isInjectedControlPlane(raw: unknown): boolean {
+  return at(raw, 'kind') === KUBEADM_CONTROL_PLANES.kind && hasInjectionLabel(raw);
+}
+
 /**
  * Finds the control planes that are labelled for injection, and their Clusters. If no object references a control plane, its Cluster is
  * assumed to have the same name.
@@ -22,7 +26,7 @@ export function findInjectedClusters(
 ): InjectedCluster[] {
   const { kind } = KUBEADM_CONTROL_PLANES;
   const getNamespace = (raw: unknown) => getString(raw, 'metadata', 'namespace') ?? defaultNamespace;
-  const labelled = objects.filter((raw) => at(raw, 'kind') === kind && hasInjectionLabel(raw));
+  const labelled = objects.filter(isInjectedControlPlane);
   return labelled.map((raw) => {
     const [name = '', namespace] = [getString(raw, 'metadata', 'name'), getNamespace(raw)];
     const owner = objects.find(

@@ -9,6 +9,7 @@ import {
 } from '../../api/names.ts';
 import { UsageError } from '../io.ts';
 import { formatUsageProblem } from '../output/problems.ts';
+import { printableLine } from '../output/terminal.ts';
 import type { Input } from './files.ts';
 
 /** The kinds that the commands read. All other kinds are skipped. */
@@ -33,8 +34,10 @@ export function parseApiGroup(apiVersion: string): string {
   return apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : '';
 }
 
-export function formatLocation(source: Input, { startLine }: ParsedObject): string {
-  return `${source.name}:${startLine}`;
+export function formatLocation(source: Input, { startLine, value }: ParsedObject): string {
+  if (source.isBuilt !== true) return `${source.name}:${startLine}`;
+  const key = ['namespace', 'name'].flatMap((field) => getString(value, 'metadata', field) ?? []).join('/');
+  return `${source.name}: ${printableLine(`${getString(value, 'kind') ?? ''} ${key}`)}`;
 }
 
 /** Validates an object's apiVersion and name, and returns a copy whose namespace defaults to `namespace`. */

@@ -26,6 +26,7 @@ interface Options extends ConnectionOptions, AssumedVersionOption {
   kustomize?: string;
   namespace?: string;
   all?: boolean;
+  allNamespaces?: boolean;
   kubernetesVersion?: KubernetesVersion;
   failOn: 'difference' | 'leak';
   output: 'text' | 'json';
@@ -54,7 +55,9 @@ passed there, will be tested first, or would stall. It cannot know how long an
 update takes, or which cluster becomes the canary. An annotation that a file
 omits is removed if an earlier apply set it. The operator's settings, including
 the assumed version, come from its Deployment if you can read it. The command is
-read-only.
+read-only. It also shows a changed soak time, canary wave or wave, and warns
+about a missing namespace. Use -k for files that kustomize builds. -k also names
+the clusters that use the folder's policy but are missing from the folder.
 Exit code: 0 the policies are equivalent, 1 they differ, or with -f a cluster
 would be updated or the API server would reject an edit, 2 usage error, an
 invalid new policy, or the management cluster cannot be read. With --fail-on
@@ -85,7 +88,8 @@ export function addDiff(program: Command, io: Io, finish: Finish): void {
           'compare policies in this namespace (default: the namespace in the file, then that of the context)',
           parseNamespace,
         )
-        .option('--all', 'compare policies in all namespaces'),
+        .option('--all', 'compare policies in all namespaces')
+        .addOption(new Option('-A, --all-namespaces', 'the same as --all').implies({ all: true })),
     ),
   )
     .addOption(
@@ -134,13 +138,13 @@ function checkLeaks(compared: readonly RequestChanges[]): ExitCode {
 
 async function readPolicyPair(
   paths: readonly string[],
-  { all, namespace, kubernetesVersion }: Options,
+  { all, allNamespaces, namespace, kubernetesVersion }: Options,
   io: Io,
 ): Promise<[CheckedPolicy, CheckedPolicy]> {
   const [before, after] = paths;
   if (all === true || namespace !== undefined) {
     throw new UsageError(
-      `${all === true ? '--all' : '-n'} needs -f, because it selects policies of the management cluster.`,
+      `${allNamespaces === true ? '-A' : all === true ? '--all' : '-n'} needs -f, because it selects policies of the management cluster.`,
     );
   }
   if (before === undefined || after === undefined || paths.length > 2) {
@@ -170,6 +174,10 @@ async function diffAgainstFleet(names: readonly string[], options: Options, io: 
 }
 
 function reportProblems(invalid: readonly CheckedPolicy[], io: Io): ExitCode {
-  for (const { source, problems } of invalid) io.err(formatProblems(source, problems));
+  // Without a line, only the policy's name tells where a problem is. All copies of a base then have the same text.
+  const texts = invalid.map(({ problems, source, title }) =>
+    formatProblems(source.isBuilt ? { ...source, name: title } : source, problems),
+  );
+  for (const text of new Set(texts)) io.err(text);
   return EXIT.usage;
 }

@@ -66,11 +66,39 @@ export function formatNames(names: readonly string[]): string {
   return names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ' …' : '');
 }
 
-/** @param kept the keys of the clusters that keep their policy without a reference */
+/**
+ * Prints each comparison once, below the namespaces whose references change in the same way.
+ * @param kept the keys of the clusters that keep their policy without a reference
+ */
+export function formatReferenceChanges(
+  changes: readonly ReferenceChange[],
+  kept: ReadonlySet<string>,
+): string[] {
+  const groups = Map.groupBy(changes, ({ after, compared, from, to }, index) =>
+    after && (compared ?? from === undefined)
+      ? JSON.stringify([
+          from?.name,
+          to?.name,
+          compared?.before.accepted?.sha256,
+          after.accepted?.sha256,
+          after.file,
+        ])
+      : index,
+  );
+  return [...groups.values()].map((group) => {
+    const last = group.pop();
+    return formatLines(group.map(formatHeading)) + (last ? formatReferenceChange(last, kept) : '');
+  });
+}
+
+function formatHeading({ clusters, field, from, namespace, to }: ReferenceChange): string {
+  return `${field} ${from?.name ?? '(none)'} → ${to?.name ?? '(none)'} in ${count(clusters.length, 'cluster')} of ${namespace}: ${formatNames(clusters)}`;
+}
+
 export function formatReferenceChange(change: ReferenceChange, kept?: ReadonlySet<string>): string {
-  const { namespace, clusters, field, from, to, compared, after, requests } = change;
+  const { namespace, clusters, from, to, compared, after, requests } = change;
   const lines = [
-    `${field} ${from?.name ?? '(none)'} → ${to?.name ?? '(none)'} in ${count(clusters.length, 'cluster')} of ${namespace}: ${formatNames(clusters)}`,
+    formatHeading(change),
     ...[from, to].flatMap(explainSkippedDiff),
     ...(to === undefined && !clusters.every((name) => kept?.has(`${namespace}/${name}`))
       ? ['no request is recorded any more']
