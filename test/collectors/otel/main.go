@@ -21,10 +21,13 @@ import (
 	"github.com/open-telemetry/opentelemetry-collector-contrib/receiver/filelogreceiver"
 	"go.opentelemetry.io/collector/component"
 	"go.opentelemetry.io/collector/component/componenttest"
+	"go.opentelemetry.io/collector/config/configtelemetry"
 	"go.opentelemetry.io/collector/confmap"
 	"go.opentelemetry.io/collector/confmap/provider/envprovider"
 	"go.opentelemetry.io/collector/confmap/provider/fileprovider"
 	"go.opentelemetry.io/collector/confmap/provider/yamlprovider"
+	"go.opentelemetry.io/collector/connector"
+	"go.opentelemetry.io/collector/connector/forwardconnector"
 	"go.opentelemetry.io/collector/consumer"
 	"go.opentelemetry.io/collector/consumer/consumertest"
 	"go.opentelemetry.io/collector/exporter"
@@ -37,6 +40,7 @@ import (
 	"go.opentelemetry.io/collector/processor/processortest"
 	"go.opentelemetry.io/collector/receiver"
 	"go.opentelemetry.io/collector/service/telemetry"
+	"go.opentelemetry.io/collector/service/telemetry/otelconftelemetry"
 )
 
 func must[T any](value T, err error) T {
@@ -46,14 +50,24 @@ func must[T any](value T, err error) T {
 	return value
 }
 
+// quietTelemetry opens no port for metrics unless the configuration sets their level, so that collectors can run side by side.
+type quietTelemetry struct{ telemetry.Factory }
+
+func (factory quietTelemetry) CreateDefaultConfig() component.Config {
+	config := factory.Factory.CreateDefaultConfig().(*otelconftelemetry.Config)
+	config.Metrics.Level = configtelemetry.LevelNone
+	must(0, config.Logs.Level.Set("warn"))
+	return config
+}
+
 func factories() (otelcol.Factories, error) {
 	return otelcol.Factories{
 		Receivers:  must(otelcol.MakeFactoryMap[receiver.Factory](filelogreceiver.NewFactory())),
 		Processors: must(otelcol.MakeFactoryMap[processor.Factory](transformprocessor.NewFactory(), filterprocessor.NewFactory())),
 		Exporters:  must(otelcol.MakeFactoryMap[exporter.Factory](fileexporter.NewFactory(), otlphttpexporter.NewFactory())),
 		Extensions: must(otelcol.MakeFactoryMap[extension.Factory](filestorage.NewFactory(), healthcheckextension.NewFactory())),
-		// Disable the collector's own telemetry so that it opens no port.
-		Telemetry: telemetry.NewFactory(func() component.Config { return &struct{}{} }),
+		Connectors: must(otelcol.MakeFactoryMap[connector.Factory](forwardconnector.NewFactory())),
+		Telemetry:  quietTelemetry{otelconftelemetry.NewFactory()},
 	}, nil
 }
 
