@@ -10,7 +10,7 @@ import { renderConditionsPage } from './generate/conditions.ts';
 import { renderDetectionsPage } from './generate/detections.ts';
 import { renderErrorsPage } from './generate/errors.ts';
 import { renderEventsPage } from './generate/events.ts';
-import { renderCollectorFleet } from './generate/collector-fleet.ts';
+import { renderCollectorFleet, renderLokiFleet } from './generate/collector-fleet.ts';
 import { examplePolicies } from './generate/example-policies.ts';
 import { renderGatesPage } from './generate/gates.ts';
 import { renderMetricsPage } from './generate/metrics.ts';
@@ -41,6 +41,7 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   'docs/reference/reports.md': renderReportsPage,
   ...examplePolicies,
   'examples/collectors/otel-fleet.yaml': renderCollectorFleet,
+  'examples/collectors/loki-fleet.yaml': renderLokiFleet,
   ...policySchemas,
   'src/operator/plan/gates.md': renderGatesPage,
   'src/operator/plan/records.md': renderRecordsPage,

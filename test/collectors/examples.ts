@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { parse } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import { renderChart, set } from '../support/chart.ts';
 import { dig } from '../support/json.ts';
 
@@ -34,9 +34,12 @@ export const readKofReceiver = (root = ''): unknown =>
 
 /** Returns the DaemonSet's configuration, as the collector's chart renders it for the cluster `edge-1`. */
 export function readDaemonSetConfig(root = ''): unknown {
-  const text = JSON.stringify(dig(readExample('otel-daemonset-values', root), 'alternateConfig'));
+  const values = readExample('otel-daemonset-values', root);
   return JSON.parse(
-    text.replace(/\{\{[^}]*cluster \}\}/, 'edge-1').replace(/\{\{[^}]*store \}\}/, 'https://logs.example'),
+    JSON.stringify(dig(values, 'alternateConfig'))
+      .replace(/\{\{[^}]*cluster \}\}/, 'edge-1')
+      .replace(/\{\{[^}]*store \}\}/, 'https://logs.example/insert/opentelemetry')
+      .replaceAll(/\{\{[^}]*maxEventBytes \}\}/g, String(dig(values, 'global', 'maxEventBytes'))),
   );
 }
 
@@ -50,3 +53,18 @@ export async function renderInjectedLogPath(): Promise<string> {
 
 /** Returns a name that kube-apiserver gives to a log when it rotates the log. */
 export const toRotatedPath = (path: string): string => path.replace(/\.log$/, '-2026-12-01T10-00-00.000.log');
+
+/** Returns the collector's configuration in the manifests of its chart. */
+export function readRenderedConfig(manifests: string): unknown {
+  const objects = parseAllDocuments(manifests).map((document) => document.toJS() as unknown);
+  const configMap = objects.find((each) => dig(each, 'kind') === 'ConfigMap');
+  return parse(String(dig(configMap, 'data', 'relay')));
+}
+
+/** Returns the lines that the shipping guide prints for a store, in the first code block below a heading. */
+export function readStoreCommands(heading: string, store: 'VictoriaLogs' | 'Loki'): string {
+  const [, section = ''] = readFileSync('docs/shipping.md', 'utf8').split(`# ${heading}\n`);
+  const [, lines] = new RegExp(`^# ${store}.*\\n((?:[^#\`].*\\n)+)`, 'm').exec(section) ?? [];
+  if (lines === undefined) throw new Error(`the guide has nothing for ${store} under: ${heading}`);
+  return lines.trim();
+}

@@ -71,7 +71,7 @@ export function listOtelExamples(program: string): Record<string, Prepare> {
       const change = (settings: object, ...path: string[]) =>
         Object.assign(asRecord(dig(config, ...path), path.join()), settings);
       change({ directory: state }, 'extensions', 'file_storage');
-      change({ extensions: ['file_storage'] }, 'service');
+      change({ extensions: ['file_storage'], telemetry: {} }, 'service');
       change(
         { endpoint: `http://127.0.0.1:${port}`, encoding: 'json', compression: 'none' },
         'exporters',

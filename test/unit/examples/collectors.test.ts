@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { renderCollectorConfig } from '../../../src/logs/collectors/collector-text.ts';
+import { readDaemonSetConfig } from '../../collectors/examples.ts';
 import { dig } from '../../support/json.ts';
 
 const FILES = globSync('examples/collectors/*.yaml');
@@ -14,7 +15,7 @@ test.each(FILES)('%s is valid YAML, and the guide links to it', (path) => {
 });
 
 test.each([
-  ['otel-file', 'file_log', ['transform/origin', ...FILTER]],
+  ['otel-file', 'file_log', ['transform/origin', ...FILTER, 'transform/shorten']],
   ['otel-daemonset-values', 'file_log', undefined],
   ['otel-eks', 'awscloudwatch', ['transform/origin', ...FILTER]],
   ['otel-aks', 'azure_event_hub', ['transform/origin', 'transform/aks', ...FILTER]],
@@ -31,6 +32,24 @@ test.each([
     });
   },
 );
+
+test("Loki's values set no list that holds the user's filter or token", () => {
+  expect(read('otel-loki-values')).not.toHaveProperty('alternateConfig.service.pipelines.logs');
+  expect(read('otel-loki-values')).not.toHaveProperty('extraEnvs');
+});
+
+// The long test `stores` runs only the DaemonSet's copy.
+test('otel-file shortens and batches events as the DaemonSet does', () => {
+  const file: unknown = JSON.parse(
+    JSON.stringify(read('otel-file')).replaceAll(/\$\{env:MAX_EVENT_BYTES:-(\d+)\}/g, '$1'),
+  );
+  for (const path of [
+    ['receivers', 'file_log', 'max_log_size_behavior'],
+    ['processors', 'transform/shorten'],
+    ['exporters', 'otlp_http', 'sending_queue'],
+  ])
+    expect(dig(file, ...path) ?? 'missing').toEqual(dig(readDaemonSetConfig(), ...path));
+});
 
 test('the EKS receiver sets a start time, and the AKS receiver populates the log body', () => {
   expect(read('otel-eks')).toHaveProperty('receivers.awscloudwatch.logs.start_from');
