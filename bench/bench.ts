@@ -4,7 +4,7 @@ import { benchEnrol } from './enrol.ts';
 import { benchMinimum } from './minimum.ts';
 import { buildOperator } from './operator.ts';
 import { parseOptions } from './options.ts';
-import { measureStart, START_COMMANDS } from './phases/start.ts';
+import { benchStart } from './phases/start.ts';
 import { createProgress } from './progress.ts';
 import { formatEditResults, formatReport, formatStartTimes } from './report.ts';
 import type { EditResult } from './result.ts';
@@ -46,9 +46,8 @@ if (only === 'enrol') {
 if (only === 'start') {
   await buildOperator();
   const progress = createProgress(process.stderr);
-  process.stdout.write(
-    formatStartTimes(await measureStart(START_COMMANDS, bench.startRuns, stop.signal, progress)),
-  );
+  const { ratios, times } = await benchStart(bench.startRuns, stop.signal, progress);
+  process.stdout.write(formatStartTimes(times) + ratios);
 }
 const edits: EditResult[] = [];
 for (const clusters of sizes) {
