@@ -10,7 +10,7 @@ import {
   computeLevelDelta,
   computeOutcome,
   categorizeRequest,
-  REQUEST_CATEGORIES,
+  listUserCategories,
   type ChangeKind,
   type Outcome,
   type RequestCategory,
@@ -42,7 +42,7 @@ export interface RequestChanges {
 
 const WITH_USER: RequestScope = { any: [{ hasUser: true }] };
 const WITHOUT_USER: RequestScope = { any: [{ isUnauthenticated: true }] };
-const USER_CATEGORIES = REQUEST_CATEGORIES.filter(({ category }) => category !== 'unauthenticated');
+const USER_CATEGORIES = listUserCategories('delete');
 
 /**
  * Finds all requests that two policies record differently, with an example for each pair of rules and kind of change. As in kube-apiserver,

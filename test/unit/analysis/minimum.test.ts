@@ -72,11 +72,10 @@ const REQUESTS: RequestAttributes[] = [
 
 /** A reference implementation that uses only the evaluator and is independent of the search. */
 function isBelow(minimum: AuditPolicy, one: AuditPolicy, request: RequestAttributes): boolean {
-  const required = computeOutcome(
-    { ...evaluate(minimum, request), omitStages: [] },
-    categorizeRequest(request),
-  );
-  const { level, stages } = computeOutcome(evaluate(one, request), categorizeRequest(request));
+  const found = categorizeRequest(request);
+  const category = found === 'delete' ? 'read' : found;
+  const required = computeOutcome({ ...evaluate(minimum, request), omitStages: [] }, category);
+  const { level, stages } = computeOutcome(evaluate(one, request), category);
   return (
     levelRank(stages.some((stage) => stage.startsWith('Response')) ? level : 'None') <
     levelRank(required.level)
