@@ -18,7 +18,16 @@ spec:
                       - /hostfs/var/log/audit-policy-operator/*.log
                     start_at: beginning # A new node logs before its collector starts.
                     max_log_size: 128MiB # By default, the Collector splits events above 1 MiB.
-                processors: {} # Put the two of the filter here.
+                processors: # Put the two of the filter here too.
+                  # kof extracts the fields audit.* only from the logs in /var/log/kubernetes.
+                  transform/injected-audit:
+                    error_mode: ignore
+                    log_statements:
+                      - conditions: ['IsMatch(log.attributes["log.file.path"], "/audit-policy-operator/")']
+                        statements:
+                          - set(log.cache["audit"], ParseJSON(log.body))
+                          - flatten(log.cache, resolveConflicts=true)
+                          - merge_maps(log.attributes, log.cache, "upsert")
                 exporters:
                   otlphttp/logs-audit: # If your kof has no such exporter, use otlphttp/logs.
                     # During an outage, 500 MB of events wait on the disk. When that is full, reading stops, and further
@@ -36,4 +45,5 @@ spec:
                         - transform/audit-policy
                         - filter/audit-policy
                         - transform/audit
+                        - transform/injected-audit
                         - batch

@@ -10,6 +10,7 @@ import {
   readKofReceiver,
   renderInjectedLogPath,
 } from '../collectors/examples.ts';
+import { assertKofExtractsFields } from '../collectors/kof-fields.ts';
 import { assertSurvivesOutage } from '../collectors/outage.ts';
 import { EVERY_CONDITION } from '../collectors/policy.ts';
 import { listOtelExamples, prepareFluentBit } from '../collectors/running.ts';
@@ -66,6 +67,7 @@ await checkShipping('otel-daemonset-values', (root) =>
   dig(readDaemonSetConfig(root), 'receivers', 'file_log'),
 );
 await checkShipping("kof's receiver", readKofReceiver, [`/hostfs${injectedLog}`, AUDIT_LOG]);
+await assertKofExtractsFields(program, injectedLog);
 
 const hasFluentBit = spawnSync('fluent-bit', ['--version']).status === 0;
 if (!hasFluentBit) console.log('fluent-bit: not run, because it is not on the PATH');

@@ -62,7 +62,7 @@ test('the kof example copies audit fields only after filtering', () => {
   ) as string[];
   const config = dig(parse(values!), 'opentelemetry-kube-stack', 'collectors', 'daemon', 'config');
   expect((dig(config, 'service', 'pipelines', 'logs', 'processors') as string[]).join()).toContain(
-    [...FILTER, 'transform/audit,'].join(),
+    [...FILTER, 'transform/audit', 'transform/injected-audit'].join(),
   );
 });
 
