@@ -3,6 +3,7 @@ import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { prepareManagementCluster } from '../cluster-api/management-cluster.ts';
 import { findIsolationProblem, isIsolated, rerunIsolated } from '../cluster-api/network-namespace.ts';
 import { SKIPPED_EXIT_STATUS } from './checks.ts';
+import { runAuditFolder } from './gitops/audit-folder.ts';
 import { runBesideKcm } from './gitops/beside-kcm.ts';
 import { runCanaryWave } from './gitops/canary-wave.ts';
 import { runEnrol } from './gitops/enrol.ts';
@@ -11,6 +12,7 @@ import { runInjection } from './gitops/injection.ts';
 import { startClusterApi } from './gitops/kubeadm-fleet.ts';
 import { withManagement } from './gitops/management.ts';
 import { startProvider } from './gitops/provider.ts';
+import { installKubeadmCrds } from './gitops/simulated-kubeadm.ts';
 import { runStandalone } from './gitops/standalone.ts';
 
 /**
@@ -22,6 +24,7 @@ const SCENARIOS = {
   gitops: () => withManagement(startProvider, runStandalone),
   'canary-wave': () => withManagement(startProvider, runCanaryWave),
   enrol: () => withManagement(startProvider, runEnrol),
+  'audit-folder': () => withManagement(installKubeadmCrds, runAuditFolder),
   'gitops-kcm': () => withManagement(startProvider, runBesideKcm),
   injection: () => withManagement(startClusterApi, runInjection),
 };
