@@ -6,6 +6,7 @@ import { getSourceKey } from '../../../operator/controllers/policy/copies.ts';
 import { getPropagation, readClusterAuditPolicy } from '../../../operator/plan/objects/audit-policy.ts';
 import { inheritDelays } from '../../../operator/plan/objects/distribution.ts';
 import { describeHold } from '../../../operator/plan/reports/cluster/messages.ts';
+import { listNames } from '../../fleet/names.ts';
 import { readPolicySources } from '../../fleet/policy-sources.ts';
 import { UsageError, type Io } from '../../io.ts';
 import { wrap } from '../../output/wrap.ts';
@@ -50,6 +51,19 @@ export async function warnAboutCopies(
         ),
       );
   }
+}
+
+/** Policies of one name can have different owners, each with its own reason for a hold. */
+export function warnAboutDifferentRules(resumed: readonly Subject[], io: Io): void {
+  const groups = [...Map.groupBy(resumed, getCurrentHash)].map(
+    ([hash, policies]) => `${listNames(policies, true)} (${hash ? `revision ${hash}` : 'invalid'})`,
+  );
+  if (groups.length < 2) return;
+  io.err(
+    wrap(
+      `warning: -A matches by name, and has ended the holds of policies with different rules: ${groups.sort().join('; ')}. If one of them must stay on hold, run "hold" with its namespace now.`,
+    ),
+  );
 }
 
 /** Reports whether KCM has copied the policy into other namespaces. If the user cannot list those, it may have. */
