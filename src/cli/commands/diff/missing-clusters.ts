@@ -2,12 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { at } from '../../../api/json.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
 import { readClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
-import { findApplier, findGitOpsOwner } from '../../../operator/plan/objects/gitops-owner.ts';
-import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
+import { findGitOpsOwner } from '../../../operator/plan/objects/gitops-owner.ts';
 import type { LiveObjects } from '../../fleet/live-objects.ts';
 import { listNames } from '../../fleet/names.ts';
 import type { Manifests } from '../../input/manifests.ts';
-import type { DiffInputs } from './inputs.ts';
+import { isPrunedBy } from './pruning.ts';
 
 /** A cluster that uses a policy of the folder, or a copy of that policy, but has no ClusterDeployment in the folder. */
 export interface MissingCluster {
@@ -17,27 +16,21 @@ export interface MissingCluster {
   outcome: 'pruned' | 'kept' | 'detached';
 }
 
-const PRUNING_APPLIER = /^(?:Flux Kustomization |Argo CD |kustomize-controller$|argocd-)/;
-const FLUX_PRUNE = 'kustomize.toolkit.fluxcd.io/prune';
 const MAX_NAMES = 10;
 
 export function findMissingClusters(
   live: LiveObjects,
   { deployments, policies }: Manifests,
-  folder: NonNullable<DiffInputs['folder']>,
+  pruner: string | undefined,
 ): MissingCluster[] {
   const getPolicy = (key: string) => live.get(CLUSTER_AUDIT_POLICIES.kind, key);
-  const appliers = new Set([...policies.keys()].map((key) => findApplier(getPolicy(key))));
   const policiesByName = Map.groupBy(policies.values(), ({ name }) => name);
   return live.list(CLUSTER_DEPLOYMENTS.kind).flatMap((raw): MissingCluster[] => {
     const { auditPolicy = '', deleting, key, name, namespace } = readClusterDeployment(raw);
     if (deleting || deployments.has(key)) return [];
-    const applier = findApplier(raw) ?? '';
     const namesakes = policiesByName.get(auditPolicy) ?? [];
     const policyKey = `${namespace}/${auditPolicy}`;
-    const isAppliedTogether = PRUNING_APPLIER.test(applier) && appliers.has(applier);
-    if (namesakes.length > 0 && folder === 'whole' && isAppliedTogether && !isPruningDisabled(raw))
-      return [{ namespace, name, outcome: 'pruned' }];
+    if (namesakes.length > 0 && isPrunedBy(pruner, raw)) return [{ namespace, name, outcome: 'pruned' }];
     // A folder without any cluster is meant to have only policies.
     if (deployments.size === 0) return [];
     if (policies.has(policyKey)) return [{ namespace, name, outcome: 'kept' }];
@@ -52,13 +45,6 @@ function isSamePolicy(a: unknown, b: unknown): boolean {
     a !== undefined &&
     findGitOpsOwner(a) === findGitOpsOwner(b) &&
     isDeepStrictEqual(at(a, 'spec'), at(b, 'spec'))
-  );
-}
-
-function isPruningDisabled(raw: unknown): boolean {
-  return (
-    (getAnnotation(raw, FLUX_PRUNE) ?? getLabel(raw, FLUX_PRUNE)) === 'disabled' ||
-    getAnnotation(raw, 'argocd.argoproj.io/sync-options')?.includes('Prune=false') === true
   );
 }
 
