@@ -31,16 +31,24 @@ export function suggestHaltRecovery(
         listFailed(clusters).length,
         layout,
       ),
-    none: () => suggestKeeping(halts),
+    none: () => suggestKeeping(halts, clusters),
   };
   return [...halts.flatMap(({ etcdStep }) => etcdStep ?? []), ...steps[chooseRecovery(clusters)]()];
 }
 
-/** The broken cluster can be outside the selection, and only its own history shows what it needs. */
-function suggestKeeping(halts: readonly HaltState[]): Paragraph[] {
+/**
+ * Only the broken cluster's own history shows what it needs. That cluster can be outside the selection, or may not report its failure yet,
+ * because the operator records the halt first.
+ */
+function suggestKeeping(halts: readonly HaltState[], clusters: readonly ClusterState[]): Paragraph[] {
   const broken = halts.flatMap(({ broke, endsBy }) => (broke && endsBy === 'repair' ? broke : []));
+  const isListed = broken.some(({ name, namespace }) =>
+    clusters.some((each) => each.name === name && each.namespace === namespace),
+  );
   return [
-    'No cluster listed here needs a revert. The halt only keeps the revision from further clusters.',
+    isListed
+      ? ''
+      : 'No cluster listed here needs a revert. The halt only keeps the revision from further clusters.',
     ...broken.flatMap(({ name, namespace }) => [
       'For the steps that the broken cluster needs, run:',
       { command: `kubectl audit-policy status -n ${namespace} ${name}` },
@@ -69,7 +77,8 @@ function suggestTakingBack(
     return [
       `${subject} Reference a working policy, or go back to no policy as described above. With requirePolicy or defaultPolicy, that needs the annotation ${ANNOTATION_DEFAULT}=false.`,
     ];
-  const waiting = unaudited.filter(({ mode }) => mode === 'writer');
+  const guarded = unaudited.filter(needsProof);
+  const waiting = unaudited.filter((cluster) => cluster.mode === 'writer' && !needsProof(cluster));
   const paths = new Set([...failed, ...waiting].filter(({ injection }) => !injection).map(getStateTerms));
   const clear = (clusters: readonly ClusterState[], minimum = 0) =>
     listCommands(
@@ -87,9 +96,16 @@ function suggestTakingBack(
     `Opt out and clear spec.auditPolicy${waiting.length > 0 ? ', on the waiting clusters first' : ''}. If the field is not in Git, run:`,
     ...clear(waiting),
     ...clear(failed, Infinity),
+    guarded.length > 0
+      ? `Leave ${listNames(guarded, layout.isAcrossNamespaces)} unchanged, because later waves get only a revision that has passed in the canary wave.`
+      : '',
     'Then run "status" again, which says if you must delete the broken node.',
     `When a cluster has a policy again, remove its annotation ${ANNOTATION_DEFAULT}, so that requirePolicy protects it.`,
   ];
+}
+
+function needsProof({ canaryWave, wave }: ClusterState): boolean {
+  return typeof canaryWave === 'number' && wave > canaryWave;
 }
 
 function listCommands(
