@@ -6,7 +6,7 @@ import { listNames, MAX_NAMES } from './names.ts';
 import { listNotes, type Explanation, type Layout } from './notes.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 
-/** A cluster in one of these states has no claim to the test of a revision. */
+/** A cluster in one of these states has no reservation of the test of a revision. */
 const SET_ASIDE = ['Paused', 'ChangeHeld', 'DryRun', 'Deleting'];
 
 /**

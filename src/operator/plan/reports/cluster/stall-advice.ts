@@ -12,7 +12,7 @@ export const RECORDS_NOTHING = 'This cluster has no audit policy, so it records 
 /** The usual advice for these waits is to force the revision on a cluster. */
 const ENDED_BY_FORCE: readonly Wait[] = ['unproven', 'abandoned', 'stuckCanary', 'lostCanary'];
 /** While proof is missing, one of these waits can be reported instead. */
-const ORDINARY_WAITS: readonly Wait[] = ['proof', 'wave', 'canary', 'window', 'invalidWindow'];
+const ORDINARY_WAITS: readonly Wait[] = ['canaryWaveTest', 'wave', 'canary', 'window', 'invalidWindow'];
 
 /** Returns what has happened and the next step, if the revision may have broken the canary wave. Forcing it could break this cluster too. */
 export function describeSuspectRevision(
