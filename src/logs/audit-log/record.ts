@@ -58,7 +58,7 @@ export function restoreEvent(found: JsonObject): EventLine {
   for (const [field, kind] of FIELDS) {
     const value = decodeField(found[field], field, kind);
     // `az monitor log-analytics query` prints null as "None".
-    const isEmpty = value === 'none' || ((value === '' || value === 'None') && kind !== 'text');
+    const isEmpty = kind !== 'text' && (value === '' || value === 'none' || value === 'None');
     // Never skip the user field, even if it is empty, because an event without a user looks like an authentication failure.
     if (value === undefined || value === null || (isEmpty && field !== 'user')) continue;
     if (kind === 'body') {
@@ -78,7 +78,7 @@ export function restoreEvent(found: JsonObject): EventLine {
   else if (isObject(event.responseStatus) && Number(event.responseStatus.code ?? 401) !== 401)
     throw new UnreadableEvent('it has no user');
   // Match only the end of `audit.k8s.io/truncated`, because k0rdent's exporter splits annotation keys at dots.
-  if (toGoJson(event.annotations ?? {}).includes('io/truncated"')) isBodySkipped = true;
+  if (toGoJson(event.annotations ?? {}).includes('io/truncated":')) isBodySkipped = true;
   const sizes = Object.entries(bodies).map(([field, body]) => Buffer.byteLength(`,"${field}":${body}`));
   const bytes = sizes.reduce((sum, size) => sum + size, Buffer.byteLength(toGoJson(event)) + 1);
   return { event, bytes, isBodySkipped, ...bodies };
