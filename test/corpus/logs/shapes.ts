@@ -3,6 +3,7 @@ import { CLOUDS } from './shapes/clouds.ts';
 import { COLLECTORS } from './shapes/collectors.ts';
 import { CONTAINERS } from './shapes/containers.ts';
 import { FILES } from './shapes/files.ts';
+import { FLEETS } from './shapes/fleets.ts';
 import { LOG_STORES } from './shapes/log-stores.ts';
 import { NODES } from './shapes/nodes.ts';
 
@@ -13,5 +14,6 @@ export const SHAPES: readonly Shape[] = [
   ...COLLECTORS,
   ...LOG_STORES,
   ...CLOUDS,
+  ...FLEETS,
   ...FILES,
 ];

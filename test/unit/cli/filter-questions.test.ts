@@ -112,6 +112,7 @@ const ANSWERS: Record<string, RegExp> = {
   'Who ran which command in its pods?': /kubernetes-admin .*pods\/exec shop\/web-\S+ -- \S/,
   'Who granted permissions?': /kubernetes-admin .* create +rolebindings/,
   'What did this person do?': /jane through kubernetes-admin .* list +secrets in shop/,
+  'In which clusters did this person read Secrets?': /jane through kubernetes-admin .* list +secrets in shop/,
   'What was denied, and why?': / 403 .*User "jane" cannot list/,
   'Where did kubectl fail?': /"kubectl\/v1\S+ .*" +403 /,
   'What did people change?': /^TIME.*\n(?:\S+ \S+ {2}(?!system:).*\n)+$/,

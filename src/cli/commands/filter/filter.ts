@@ -12,7 +12,8 @@ import { readPolicies } from '../../input/read-policies.ts';
 import { addSelectorOptions, checkTimeRange } from '../../input/selectors.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { formatProblems } from '../../output/problems.ts';
-import { searchLogs, write } from './search-logs.ts';
+import { write } from './output.ts';
+import { searchLogs } from './search-logs.ts';
 
 interface Options extends Selectors {
   filename?: string[];
@@ -33,9 +34,10 @@ Examples:
 
 Reads the same logs as simulate, or standard input. An event must match every
 selector. Separate alternatives with commas, or repeat the option. In --user,
---exclude-user and --name, "*" stands for any text. "pods" also matches
-evictions, and "pods/*" matches all subresources. With --resource, --name also
-matches any deletecollection, because its objects are not logged.
+--exclude-user, --user-agent, --cluster and --name, "*" stands for any text.
+"pods" also matches evictions, and "pods/*" matches all subresources. With
+--resource, --name also matches any deletecollection, because its objects are
+not logged. --user-agent and --cluster ignore letter case.
 
 Related requests could have read or changed a selected object: lists and watches
 that may include it, its subresources, the deletion of its namespace or CRD, and
@@ -48,7 +50,7 @@ time (UTC). With one file or standard input, a row is printed when the response
 starts, and requests without a response come last, with the code "-".
 "bob through alice" means that alice impersonated bob, or that bob used the EKS
 role alice. In "A via B", B is the connecting address, and A comes from a header
-that a client can forge. -o wide adds the user agent.
+that a client can forge. -o wide adds the user agent, and the cluster or file.
 
 JSON has every stage, in the log's order. Unmodified events are copied exactly.
 Duplicates within the last two million matches are dropped. Truncated events are

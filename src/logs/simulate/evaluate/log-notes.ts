@@ -9,6 +9,7 @@ import {
 } from '../../../text/format.ts';
 import type { Gap } from '../model/gaps.ts';
 import { MIN_COVERED_SHARE, type LogProblem, type LogSummary } from '../model/result.ts';
+import { clip } from '../model/strings.ts';
 import { spansOverlap } from '../count/servers.ts';
 
 const DAY_MS = 86_400_000;
@@ -62,6 +63,7 @@ export function listLogNotes(log: LogSummary, hasOptions = true): string[] {
     [truncated, 'had no bodies because the bodies were too large for the API server or a collector'],
   ];
   return [
+    ...listClusterNotes(log, hasOptions),
     fields.length > 0 && `Events were extracted from ${formatList(fields)}.`,
     ...otherFiles.map(
       (other) => `${formatList(other.files)}: no audit event found. ${formatHint(other, hasOptions)}`,
@@ -72,6 +74,16 @@ export function listLogNotes(log: LogSummary, hasOptions = true): string[] {
       `Counted as the log of ${apiServers} API servers${hasOptions ? ' (--api-servers)' : ''}.`,
     bodiesFrom.length > 0 && `Sizes of missing bodies are estimated from ${formatList(bodiesFrom)}.`,
   ].filter((text) => text !== false);
+}
+
+/** Returns a warning if the log has several clusters. */
+export function listClusterNotes({ clusters, apiServers }: LogSummary, hasOptions = true): string[] {
+  if (clusters === undefined) return [];
+  const names = formatList(clusters.map((name) => clip(name)));
+  const action = hasOptions ? 'Select one with filter --cluster first' : 'Export each cluster separately';
+  return [
+    `The log has events from several clusters (${names}), but they count as one ${apiServers > 1 ? 'cluster' : 'API server'}. ${action}.`,
+  ];
 }
 
 export function describeRecordingPolicy({ recordedWith, recorded }: LogSummary, hasOptions = true): string {

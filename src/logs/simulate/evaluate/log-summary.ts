@@ -57,6 +57,7 @@ export function summarizeLog(
     foreign: countNonEventLines(log.files),
     otherFiles: listOtherFiles(log.files),
     wrappers: Object.fromEntries(log.wrappers),
+    ...(log.clusters.hasSeveral && { clusters: log.clusters.list() }),
     problems: log.problems,
     ...(toMs >= fromMs && { fromMs, toMs }),
     covered: computeCoverage(all, servers, axis),

@@ -50,6 +50,8 @@ export interface LogSummary extends DailyOutput {
   otherFiles: readonly OtherFiles[];
   /** The number of events extracted from each wrapper field, such as `_msg`. */
   wrappers: Readonly<Record<string, number>>;
+  /** The first 1,000 clusters that the log names. Omitted unless there are several. */
+  clusters?: readonly string[];
   /** The number of unreadable parts of the log, with details of the first few. */
   problems: { count: number; first: readonly LogProblem[] };
   /** The times of the first and last events in Unix milliseconds. Omitted if no event has a timestamp. */

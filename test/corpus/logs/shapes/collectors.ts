@@ -49,7 +49,7 @@ function anyValue(value: unknown): Json {
   return { kvlistValue: { values: keyValues(value as Json) } };
 }
 
-function keyValues(object: Json): Json[] {
+export function keyValues(object: Json): Json[] {
   return Object.entries(object).map(([key, value]) => ({ key, value: anyValue(value) }));
 }
 

@@ -41,7 +41,7 @@ function toFields(line: string): Json {
 }
 
 /** Loki's `| json` parser joins keys with underscores and skips lists. */
-function toLabels(line: string): Json {
+export function toLabels(line: string): Json {
   const labels = Object.entries(toFields(line)).filter(([, text]) => !String(text).startsWith('['));
   return Object.fromEntries(labels.map(([name, text]) => [name.replace(/\W/g, '_'), text]));
 }
