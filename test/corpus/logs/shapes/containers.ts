@@ -114,7 +114,7 @@ export const CONTAINERS: readonly Shape[] = [
     proof: 'derived',
     files: (lines) => {
       const all = containerdLines(lines);
-      const cut = all.findIndex((line) => line.includes(' stdout P ')) + 2;
+      const cut = all.findIndex((line) => /^\S+ stdout P /.test(line.toString())) + 2;
       return {
         [`${POD}/0.log.20261124-090000.gz`]: gzipSync(Buffer.concat(all.slice(0, cut))),
         [`${POD}/0.log`]: Buffer.concat(all.slice(cut)),
