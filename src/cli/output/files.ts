@@ -1,6 +1,6 @@
 import { mkdir, mkdtemp, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { accessPath, describeFsError } from '../input/files.ts';
+import { accessPath, describeFsError } from './fs-errors.ts';
 import { UsageError } from '../io.ts';
 import { printableLine } from './terminal.ts';
 

@@ -1,6 +1,7 @@
 import { formatBareProblem, type Position, type Problem } from '../../policy/problem.ts';
-import type { Input } from '../input/files.ts';
 import { displayWidth, printable, printableLine } from './terminal.ts';
+
+type Source = Readonly<Record<'name' | 'text', string>>;
 
 /** An excerpt must be wide enough to identify the line, but still fit in a terminal. */
 const EXCERPT_COLUMNS = 100;
@@ -12,7 +13,7 @@ const LINE_BREAK = /\r\n|\r|\n/;
 const MAX_SHOWN = 100;
 
 /** Formats each problem as `file:line:column: error: …`, followed by the source line and a caret. */
-export function formatProblems(source: Input, problems: readonly Problem[]): string {
+export function formatProblems(source: Source, problems: readonly Problem[]): string {
   const lines = splitLines(source);
   const shown = problems
     .slice(0, MAX_SHOWN)
@@ -24,7 +25,7 @@ export function formatProblems(source: Input, problems: readonly Problem[]): str
 }
 
 /** Formats a problem without its severity, for use in a message that already starts with `error:`. */
-export function formatUsageProblem(source: Input, problem: Problem): string {
+export function formatUsageProblem(source: Source, problem: Problem): string {
   return formatProblem(source.name, problem, splitLines(source), '');
 }
 
@@ -37,10 +38,10 @@ function formatProblem(file: string, problem: Problem, lines: readonly string[],
   );
 }
 
-const LINE_CACHE = new WeakMap<Input, readonly string[]>();
+const LINE_CACHE = new WeakMap<Source, readonly string[]>();
 
 /** Splits an input into lines. The result is cached, because a file may contain thousands of policies. */
-export function splitLines(source: Input): readonly string[] {
+export function splitLines(source: Source): readonly string[] {
   const lines = LINE_CACHE.get(source) ?? source.text.split(LINE_BREAK);
   LINE_CACHE.set(source, lines);
   return lines;

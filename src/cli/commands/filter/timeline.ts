@@ -3,7 +3,7 @@ import { open, unlink, type FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Row } from '../../../logs/search/row.ts';
-import { describeFsError } from '../../input/files.ts';
+import { describeFsError } from '../../output/fs-errors.ts';
 import { UsageError } from '../../io.ts';
 
 const MAX_RUN_CHARACTERS = 4_000_000;
