@@ -71,6 +71,7 @@ spec:
                 - 'set(log.cache["event"], ParseJSON(log.body))'
                 # A line that was cut at max_log_size has lost its times, so it gets the time of reading.
                 - 'merge_maps(log.cache, ExtractPatterns(log.body, "^(?P<head>.*?),\"(?:request|response)Object\":\\[?\\{"), "upsert") where log.cache["event"] == nil'
+                - 'merge_maps(log.cache, ExtractPatterns(log.body, "^(?P<head>.*?),\"responseStatus\":\\{"), "insert") where log.cache["event"] == nil'
                 - 'set(log.cache["event"], ParseJSON(Concat([log.cache["head"], "}"], ""))) where log.cache["head"] != nil'
                 - 'set(log.cache["event"]["stageTimestamp"], FormatTime(log.observed_time, "%Y-%m-%dT%H:%M:%S.%fZ")) where log.cache["head"] != nil'
                 - 'set(log.cache["event"]["requestReceivedTimestamp"], log.cache["event"]["stageTimestamp"]) where log.cache["head"] != nil'
@@ -125,7 +126,7 @@ spec:
             level: basic
             readers: [ { pull: { exporter: { prometheus: { host: '${env:MY_POD_IP}', port: 8888, without_type_suffix: true } } } } ]
         pipelines:
-          # Helm replaces lists, so the filter has a pipeline of its own. It sees each event before that is shortened.
+          # Helm replaces lists, so the filter has a pipeline of its own. It runs before events are shortened.
           logs:
             receivers: [ file_log ]
             exporters: [ forward ]
