@@ -33,7 +33,7 @@ export function buildEvent(auditID: string, fields: object = {}): string {
 export function buildLargeEvents(bytes: number): string[] {
   const listFields = (unit: string, length: number) => {
     const text = unit.repeat(length / unit.length);
-    const list = Array.from({ length: length / 100 }, (_, index) => text.slice(0, 100) + index);
+    const list = Array.from({ length: length / 100 }, (_, index) => `${text.slice(0, 100)}${index}`);
     const map = Object.fromEntries(list.map((key) => [key, 'a']));
     const user = { username: `alice${text}`, uid: text, groups: list, extra: { scopes: list } };
     const object = { resource: `configmaps${text}`, name: `padded${text}`, namespace: `default${text}` };
