@@ -36,6 +36,7 @@ function gate(own: FleetMember, others: FleetMember[], canary?: string, options:
   const members = [own, ...others];
   const marked = canary ? [revision(own.desired ?? '', { canary }, canary.split('/')[0])] : [];
   const index = {
+    findTypo: () => undefined,
     findTrial: () => undefined,
     getMember: (key: string) => members.find((each) => each.key === key),
     summary: (_: string, hash: string) => summarize(hash, members, hash === own.desired ? marked : []),
@@ -177,6 +178,7 @@ test('a cluster that was busy does not replace the deleted canary of its kind af
 test('a cluster that has tried an abandoned revision may retry it, so it is not queued with the others', () => {
   const members = [false, true].map((hasTried) => member(`ns/${String(hasTried)}`, waiting(), { hasTried }));
   const index = {
+    findTypo: () => undefined,
     findTrial: () => ({ firstWave: 0, waves: [0], kinds: [] }),
     getMember: (key: string) => members.find((each) => each.key === key),
     summary: (_: string, hash: string) => summarize(hash, members),
