@@ -23,6 +23,14 @@ export function findServingOperator(
   return watching.find(({ isDryRun }) => !isDryRun) ?? watching[0];
 }
 
+/** Returns a value that is the same for namespaces that share their rollouts. */
+export function findRolloutScope(operators: readonly OperatorDeployment[], namespace: string): string {
+  const operator = findServingOperator(operators, namespace);
+  return operator?.settings.rolloutScope === 'namespace'
+    ? namespace
+    : [operator?.namespace, operator?.name].join('/');
+}
+
 export function resolveSettings(
   operators: readonly OperatorDeployment[],
   serving: OperatorDeployment | undefined,

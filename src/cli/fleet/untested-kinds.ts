@@ -1,7 +1,7 @@
 import { ANNOTATION_CANARY_WAVE } from '../../api/names.ts';
 import type { ClusterFacts } from '../../operator/plan/facts/facts.ts';
-import { findKind } from '../../operator/plan/facts/kind.ts';
 import { INVALID_CANARY_WAVE } from '../../operator/plan/objects/audit-policy.ts';
+import { findTesters, toCandidate, type Candidate } from '../../operator/plan/order/testers.ts';
 import { formatKind } from './canary-wave.ts';
 import { listNames } from './names.ts';
 
@@ -9,9 +9,8 @@ export function isInWaves({ controlPlane, deployment, isObserver }: ClusterFacts
   return Boolean(deployment.auditPolicy) && !isObserver && !controlPlane.isManaged;
 }
 
-/** A copy with the same name counts too, because its rules differ while an edit is being promoted. */
-export function sharePolicy(a: ClusterFacts, b: ClusterFacts): boolean {
-  return a.policy?.name === b.policy?.name || a.desired?.hash === b.desired?.hash;
+export function toEditCandidate(facts: ClusterFacts): Candidate {
+  return { ...toCandidate(facts), policyName: facts.policy?.name };
 }
 
 /** Returns the clusters of one rollout scope for which no cluster of the canary wave could test an edit. */
@@ -20,13 +19,11 @@ export function findUntestedClusters(clusters: readonly ClusterFacts[]): Cluster
     ({ deployment, isInstalled, policy: { canaryWave = Infinity } = {} }) =>
       isInstalled && deployment.wave > canaryWave && canaryWave !== INVALID_CANARY_WAVE,
   );
+  const candidates = clusters.map(toEditCandidate);
   return groupAlike(later).flatMap((group) => {
     const [own] = group as [ClusterFacts];
-    const canTest = (other: ClusterFacts) =>
-      other.deployment.wave <= (own.policy?.canaryWave ?? Infinity) &&
-      (!other.isInstalled || findKind(other) === findKind(own)) &&
-      sharePolicy(other, own);
-    return clusters.some(canTest) ? [] : group;
+    const { cause } = findTesters(candidates, toEditCandidate(own), own.policy?.canaryWave ?? Infinity);
+    return cause ? group : [];
   });
 }
 
@@ -38,13 +35,13 @@ export function warnAboutUntestedKinds(untested: readonly ClusterFacts[], isPart
       group.map(({ deployment }) => deployment),
       true,
     );
-    return `${names}: every edit of policy "${name}" would stall, because no cluster of this kind (${formatKind(findKind(own))}) has that policy in wave ${canaryWave} or lower${isPartial ? ', unless one is in a namespace that was not checked' : ''}. Move a cluster there, or change annotation ${ANNOTATION_CANARY_WAVE}`;
+    return `${names}: every edit of policy "${name}" would stall, because no cluster of this kind (${formatKind(toCandidate(own).kind)}) has that policy in wave ${canaryWave} or lower${isPartial ? ', unless one is in a namespace that was not checked' : ''}. Move a cluster there, or change annotation ${ANNOTATION_CANARY_WAVE}`;
   });
 }
 
 function groupAlike(clusters: readonly ClusterFacts[]): ClusterFacts[][] {
   const groups = Map.groupBy(clusters, (each) =>
-    [each.policy?.name, each.desired?.hash, each.policy?.canaryWave, findKind(each)].join(),
+    [each.policy?.name, each.desired?.hash, each.policy?.canaryWave, toCandidate(each).kind].join(),
   );
   return [...groups.values()];
 }

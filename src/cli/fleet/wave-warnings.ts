@@ -7,8 +7,9 @@ export const PROOF_ADVICE = `give the policy the annotation ${ANNOTATION_CANARY_
 
 type Scope = Pick<PlanSettings, 'rolloutScope'>;
 
-export function sharesRollouts(a: ClusterDeployment, b: ClusterDeployment, { rolloutScope }: Scope): boolean {
-  return rolloutScope === 'fleet' || a.namespace === b.namespace;
+/** Returns a value that is the same for the clusters of one operator that share their rollouts. */
+export function getScope({ namespace }: { namespace: string }, { rolloutScope }: Scope): string {
+  return rolloutScope === 'fleet' ? '' : namespace;
 }
 
 /**
@@ -25,7 +26,9 @@ export function warnAboutMissingPolicies(
       !each.deleting &&
       !each.dryRun &&
       !each.paused &&
-      others.some((other) => other.wave > each.wave && sharesRollouts(each, other, settings)),
+      others.some(
+        (other) => other.wave > each.wave && getScope(each, settings) === getScope(other, settings),
+      ),
   );
   const groups = Map.groupBy(
     skipped,

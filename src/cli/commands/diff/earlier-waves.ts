@@ -1,23 +1,16 @@
-import { getDesiredHash } from '../../../operator/plan/facts/deployed-state.ts';
 import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
-import { findKind } from '../../../operator/plan/facts/kind.ts';
+import { findTesters, toCandidate } from '../../../operator/plan/order/testers.ts';
 import type { Observed, PlanSettings } from '../../../operator/plan/types.ts';
-import { findClosestCandidates } from '../../fleet/canary-wave.ts';
+import { describeObstacle } from '../../fleet/canary-wave.ts';
 import type { FleetForecast } from '../../fleet/fleet-state.ts';
 import { forecastImpact } from '../../fleet/forecast.ts';
 import { listNames } from '../../fleet/names.ts';
-import { sharesRollouts } from '../../fleet/wave-warnings.ts';
+import { getScope } from '../../fleet/wave-warnings.ts';
 
 /** Returns the clusters up to this wave whose rollouts are ordered together with those of `own`. */
-export function listUpToWave(
-  wave: number,
-  own: Observed,
-  { all }: FleetForecast,
-  settings: PlanSettings,
-): Observed[] {
-  return all.filter(
-    ({ deployment }) => deployment.wave <= wave && sharesRollouts(deployment, own.deployment, settings),
-  );
+export function listUpToWave(wave: number, own: Observed, { all, settings }: FleetForecast): Observed[] {
+  const scope = getScope(own.deployment, settings);
+  return all.filter(({ deployment }) => deployment.wave <= wave && getScope(deployment, settings) === scope);
 }
 
 /** Names the clusters that are closest to testing the revision of `own`, each with its obstacle. */
@@ -26,23 +19,14 @@ export function describeObstacles(
   own: Observed,
   settings: PlanSettings,
 ): string {
-  const closest = findClosestCandidates(clusters.map(toCandidate), toCandidate(own));
-  return listNames(
-    closest.map(
-      ({ candidate: { name, namespace, observed }, obstacle = findReason(observed, settings) }) => ({
-        namespace,
-        name: obstacle ? `${name} (${obstacle})` : name,
-      }),
-    ),
-    true,
-  );
-}
-
-function toCandidate(observed: Observed) {
-  const facts = deriveFacts(observed);
-  const { name, namespace } = observed.deployment;
-  const kind = facts.isInstalled ? (findKind(facts) ?? '') : undefined;
-  return { name, namespace, kind, hash: getDesiredHash(observed), observed };
+  const candidates = clusters.map((observed) => ({ ...toCandidate(deriveFacts(observed)), observed }));
+  const { cause, closest } = findTesters(candidates, toCandidate(deriveFacts(own)), Infinity);
+  const described = closest.map((each) => {
+    const { name, namespace } = each.observed.deployment;
+    const obstacle = cause ? describeObstacle(cause, each) : findReason(each.observed, settings);
+    return { namespace, name: obstacle ? `${name} (${obstacle})` : name };
+  });
+  return listNames(described, true);
 }
 
 function findReason(observed: Observed, settings: PlanSettings): string | undefined {

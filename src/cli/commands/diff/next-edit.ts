@@ -1,6 +1,7 @@
 import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
 import { withSourceDelays } from '../../../operator/controllers/policy/copies.ts';
 import { deriveFacts, type ClusterFacts } from '../../../operator/plan/facts/facts.ts';
+import { findTesters } from '../../../operator/plan/order/testers.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { warnAboutReferenceWithoutProof } from '../../../operator/webhook/settings-review.ts';
 import type { EditImpact } from '../../fleet/forecast.ts';
@@ -9,7 +10,7 @@ import { readFleet, type Fleet } from '../../fleet/read-fleet.ts';
 import {
   findUntestedClusters,
   isInWaves,
-  sharePolicy,
+  toEditCandidate,
   warnAboutUntestedKinds,
 } from '../../fleet/untested-kinds.ts';
 
@@ -58,7 +59,7 @@ export async function warnAboutNextEdit(fleet: Fleet, commit: Commit): Promise<s
   ];
 }
 
-/** Suggests the annotation only if a cluster of the canary wave uses the new policy. Otherwise the annotation would stall the cluster. */
+/** Suggests the annotation only if a cluster of the canary wave can test the new policy. Otherwise the annotation would stall the cluster. */
 function warnAboutMove(
   { cache }: Fleet,
   { from, key, to }: ChangedReference,
@@ -68,9 +69,9 @@ function warnAboutMove(
   const warnings = warnAboutReferenceWithoutProof(before, after);
   if (warnings.length === 0) return [];
   const own = scope.find(({ deployment }) => deployment.key === key);
-  const canTest = (other: ClusterFacts) =>
-    own !== undefined && other.deployment.wave <= (before?.canaryWave ?? Infinity) && sharePolicy(own, other);
-  if (scope.some(canTest)) return warnings;
+  const canaryWave = before?.canaryWave ?? Infinity;
+  if (own && !findTesters(scope.map(toEditCandidate), toEditCandidate(own), canaryWave).cause)
+    return warnings;
   return [
     `ClusterAuditPolicy "${to?.name ?? ''}": unlike "${from?.name ?? ''}", it has no canary wave, so its clusters can get an untested revision.`,
   ];

@@ -2,10 +2,11 @@ import { findCapiCluster } from '../../../operator/controllers/cluster/find-clus
 import type { ClusterStore } from '../../../operator/controllers/cluster-store.ts';
 import { INJECTED_KIND } from '../../../operator/plan/facts/kind.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
+import { findTesters, type Obstacle } from '../../../operator/plan/order/testers.ts';
 import { formatKind } from '../../fleet/canary-wave.ts';
 import { listNames, MAX_NAMES } from '../../fleet/names.ts';
 import type { OperatorDeployment } from '../../fleet/operator-deployment.ts';
-import { findServingOperator } from '../../fleet/operator-settings.ts';
+import { findRolloutScope, findServingOperator } from '../../fleet/operator-settings.ts';
 import { UsageError } from '../../io.ts';
 import type { Candidate } from './candidates.ts';
 import { FIRST_WAVE, type Enrolled } from './layout.ts';
@@ -19,10 +20,8 @@ export interface Site {
   operators: readonly OperatorDeployment[];
 }
 
-interface Tester {
-  key: string;
-  name: string;
-  namespace: string;
+interface Tester extends Pick<ClusterDeployment, 'key' | 'name' | 'namespace' | 'wave'> {
+  hash?: string | undefined;
   isInFolder: boolean;
   obstacle?: string | undefined;
 }
@@ -41,20 +40,25 @@ export function checkStaging(
   const { canaryWave, name } = enrolled.policy;
   if (canaryWave === undefined) return [];
   const testers = listTesters(added, first, enrolled, site);
-  const getScope = ({ namespace }: { namespace: string }) => {
-    const operator = findServingOperator(site.operators, namespace);
-    return operator?.settings.rolloutScope === 'namespace' ? namespace : `/${operator?.namespace ?? ''}`;
-  };
-  const groups = Map.groupBy(added, (each) => [findKind(site, each.key), getScope(each)].join());
+  const locate = ({ key, namespace }: { key: string; namespace: string }) => ({
+    kind: findKind(site, key) ?? '',
+    scope: findRolloutScope(site.operators, namespace),
+  });
+  const groups = Map.groupBy(added, (each) => JSON.stringify(locate(each)));
   const results = [...groups.values()].map((group) => {
     const [sample] = group as [Candidate];
-    const judge = (tester: Tester) => {
-      const kind = findKind(site, tester.key);
-      if (tester.obstacle !== undefined) return tester.obstacle;
-      if (kind !== findKind(site, sample.key)) return `is of another kind (${formatKind(kind)})`;
-      return getScope(tester) === getScope(sample) ? undefined : 'is in another rollout scope';
-    };
-    const judged = testers.map((tester) => ({ ...tester, obstacle: judge(tester) }));
+    const own = { ...locate(sample), hash: enrolled.policy.content.accepted?.hash };
+    const judged = testers.map((tester) => {
+      const { cause } = findTesters([{ ...tester, ...locate(tester) }], own, canaryWave);
+      const texts: Record<Obstacle, string> = {
+        wave: `is in a wave after ${canaryWave}`,
+        scope: 'is in another rollout scope',
+        kind: `is of another kind (${formatKind(findKind(site, tester.key))})`,
+        rules: 'has other rules, which a new folder can take with -f',
+      };
+      const obstacle = cause === 'wave' ? texts.wave : (tester.obstacle ?? (cause && texts[cause]));
+      return { ...tester, obstacle };
+    });
     return { group, sample, judged, able: judged.filter(({ obstacle }) => obstacle === undefined) };
   });
   const unread = site.onlyNamespace && `You can read only namespace "${site.onlyNamespace}".`;
@@ -104,32 +108,26 @@ function listTesters(
 ): Tester[] {
   const { cache, operators } = site;
   const { canaryWave = FIRST_WAVE } = policy;
-  const findObstacle = (deployment: ClusterDeployment, isInFolder: boolean) => {
+  const folderHash = policy.content.accepted?.hash;
+  const inspect = (deployment: ClusterDeployment): Pick<Tester, 'hash' | 'obstacle'> => {
     const { auditPolicy = '', deleting, dryRun, key, namespace, paused } = deployment;
-    if (deployment.wave > canaryWave) return `is in a wave after ${canaryWave}`;
-    if (cache.targets.get(key) === undefined) return 'does not exist, or has no delivery path';
-    if (isInFolder && auditPolicy === policy.name) return undefined;
+    if (cache.targets.get(key) === undefined) return { obstacle: 'does not exist, or has no delivery path' };
+    if (deployments.has(key) && auditPolicy === policy.name) return { hash: folderHash };
     const used = cache.policies.get(`${namespace}/${auditPolicy}`);
-    if (used?.content.accepted === undefined) return 'has no valid policy';
-    if (used.content.accepted.hash !== policy.content.accepted?.hash)
-      return 'has other rules, which a new folder can take with -f';
-    if (deleting || findCapiCluster(cache, key)?.deleting) return 'is being deleted';
+    if (used?.content.accepted === undefined) return { obstacle: 'has no valid policy' };
+    if (deleting || findCapiCluster(cache, key)?.deleting) return { obstacle: 'is being deleted' };
     if (operators.length > 0 && !findServingOperator(operators, namespace))
-      return 'is not watched by the operator';
-    return paused || dryRun || used.paused ? 'is paused' : undefined;
+      return { obstacle: 'is not watched by the operator' };
+    return paused || dryRun || used.paused ? { obstacle: 'is paused' } : { hash: used.content.accepted.hash };
   };
   const live = cache.deployments.list().filter(({ key }) => !deployments.has(key));
   return [
     ...added
       .filter(({ key }) => first.has(key) && canaryWave >= FIRST_WAVE)
-      .map(({ key, name, namespace }) => ({ key, name, namespace, isInFolder: true })),
+      .map((each) => ({ ...each, wave: FIRST_WAVE, hash: folderHash, isInFolder: true })),
     ...[...deployments.values(), ...live]
       .filter(({ key, wave }) => wave <= canaryWave || first.has(key))
-      .map((each) => {
-        const { key, name, namespace } = each;
-        const isInFolder = deployments.has(key);
-        return { key, name, namespace, isInFolder, obstacle: findObstacle(each, isInFolder) };
-      }),
+      .map((each) => ({ ...each, isInFolder: deployments.has(each.key), ...inspect(each) })),
   ];
 }
 

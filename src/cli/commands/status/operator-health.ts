@@ -1,5 +1,7 @@
 import { FIELD_MANAGER } from '../../../api/names.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
+import type { Layout } from '../../fleet/notes.ts';
+import type { OperatorDeployment } from '../../fleet/operator-deployment.ts';
 import {
   DEFAULT_OPERATOR_NAMESPACE,
   findLabelledOperators,
@@ -16,28 +18,30 @@ import { CROSS } from '../../output/terminal.ts';
 const MAX_LEASE_AGE_SECONDS = 60;
 const MIN_READ_INTERVAL_MS = 20_000;
 
-/** Returns a function that tells whether the operator is known to be down. That function prints each change of its answer. */
+/** Returns a function that finds the operators, and tells whether they are known to be down. That function prints each change of the latter. */
 export function createOperatorProbe(
   session: Session,
   options: Pick<OperatorOptions, 'operatorNamespace'>,
   print: (text: string) => void,
-): () => Promise<boolean> {
+): () => Promise<Pick<Layout, 'isOperatorDown' | 'operators'>> {
   const location = locateOperator({ ...options, operatorName: FIELD_MANAGER });
   let readAtMs = -Infinity;
-  let isDown = false;
+  let isOperatorDown = false;
+  let operators: OperatorDeployment[] = [];
   return async () => {
-    if (session.clock.monotonic() - readAtMs < MIN_READ_INTERVAL_MS) return isDown;
+    if (session.clock.monotonic() - readAtMs < MIN_READ_INTERVAL_MS) return { isOperatorDown, operators };
     readAtMs = session.clock.monotonic();
     try {
-      const lease = await findAbandonedLease(session, location);
-      if (lease && !isDown) print(formatOutage(lease));
-      if (!lease && isDown) print("The operator's Lease is no longer expired.\n");
-      isDown = lease !== undefined;
+      operators = await findLabelledOperators(session);
+      const lease = await findAbandonedLease(session, operators.length > 0 ? operators : [location]);
+      if (lease && !isOperatorDown) print(formatOutage(lease));
+      if (!lease && isOperatorDown) print("The operator's Lease is no longer expired.\n");
+      isOperatorDown = lease !== undefined;
     } catch (error) {
       // The clusters can be shown without the Lease.
       if (!isKubeError(error)) throw error;
     }
-    return isDown;
+    return { isOperatorDown, operators };
   };
 }
 
@@ -47,11 +51,10 @@ export function createOperatorProbe(
  */
 async function findAbandonedLease(
   session: Session,
-  expected: OperatorLocation,
+  locations: readonly OperatorLocation[],
 ): Promise<OperatorLocation | undefined> {
-  const installed = await findLabelledOperators(session);
   let abandoned: OperatorLocation | undefined;
-  for (const { name, namespace } of installed.length > 0 ? installed : [expected]) {
+  for (const { name, namespace } of locations) {
     const { leases } = await findOperator(session, { name, namespace });
     if (leases.some(({ ageSeconds = Infinity, isHeld }) => isHeld || ageSeconds <= MAX_LEASE_AGE_SECONDS))
       return undefined;

@@ -27,13 +27,13 @@ const MISSING_HALTS_NOTE =
 
 /** Prints the clusters as an overview, as trees, or as `-o` and `--watch` select. Returns their final states, and why a wait failed. */
 export async function showClusters(
-  source: StatusSource & Pick<Session, 'outage'> & { isOperatorDown: () => Promise<boolean> },
+  source: StatusSource & Pick<Session, 'outage'> & { probeOperator: () => Promise<Partial<Layout>> },
   names: readonly string[],
   options: ShowOptions,
   io: Io,
 ): Promise<{ items: readonly ClusterState[]; failure: string | undefined }> {
   const { headers = true, output, timeout, watch = false } = options;
-  const { clock, fleet, isOperatorDown } = source;
+  const { clock, fleet, probeOperator } = source;
   if (fleet?.unreadable.includes(CONTROLLER_REVISIONS.plural)) io.err(MISSING_HALTS_NOTE);
   const readHalts = (all: readonly ClusterState[]) =>
     selectHalts(fleet, all, names.length > 0 || options.selector !== undefined);
@@ -41,13 +41,13 @@ export async function showClusters(
     [
       all,
       (await readHalts(all)) ?? [],
-      { ...chooseLayout(all, options, clock.now()), isOperatorDown: await isOperatorDown() },
+      { ...chooseLayout(all, options, clock.now()), ...(await probeOperator()) },
     ] as const;
   const detector = new HaltDetector();
   let failure: string | undefined;
   const ending = {
     isComplete: async (all: readonly ClusterState[]) => {
-      await isOperatorDown();
+      await probeOperator();
       if (timeout === undefined) return false;
       const halted = detector.observe(all, await readHalts(all), clock.monotonic());
       if (halted) failure = `revision ${halted} broke a cluster. Run "status" for the way back.`;

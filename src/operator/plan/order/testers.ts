@@ -1,0 +1,41 @@
+import type { ClusterFacts } from '../facts/facts.ts';
+import { findKind } from '../facts/kind.ts';
+
+export interface Candidate {
+  wave: number;
+  /** Equal for clusters that share their rollouts. Unset if all candidates do, or if the scope is unknown. */
+  scope?: string | undefined;
+  /** Undefined while the cluster is not installed, and so may turn out to be of any kind. */
+  kind?: string | undefined;
+  /** The desired revision. Undefined if the cluster has no valid policy. */
+  hash?: string | undefined;
+  /** Set to ask about future edits. A copy of this name then counts too, because its rules differ while an edit is being promoted. */
+  policyName?: string | undefined;
+}
+
+export type Obstacle = 'wave' | 'scope' | 'kind' | 'rules';
+
+/**
+ * Returns the candidates that can give `own` its proof (proof.ts), provided that they work. If there is none, `cause` says why.
+ * `closest` has the testers, or else the clusters of the canary wave that `cause` ruled out.
+ */
+export function findTesters<T extends Candidate>(
+  candidates: readonly T[],
+  own: Omit<Candidate, 'wave'>,
+  canaryWave: number,
+): { testers: T[]; closest: T[]; cause?: Obstacle } {
+  const inWave = candidates.filter(({ wave }) => wave <= canaryWave);
+  if (inWave.length === 0) return { testers: [], closest: [], cause: 'wave' };
+  const inScope = inWave.filter(({ scope }) => scope === own.scope);
+  if (inScope.length === 0) return { testers: [], closest: inWave, cause: 'scope' };
+  const ofKind = inScope.filter(({ kind = own.kind }) => kind === (own.kind ?? kind));
+  if (ofKind.length === 0) return { testers: [], closest: inScope, cause: 'kind' };
+  const isCopy = ({ policyName }: T) => policyName !== undefined && policyName === own.policyName;
+  const testers = ofKind.filter((each) => each.hash === own.hash || isCopy(each));
+  return testers.length === 0 ? { testers, closest: ofKind, cause: 'rules' } : { testers, closest: testers };
+}
+
+export function toCandidate(facts: ClusterFacts): Candidate {
+  const kind = facts.isInstalled ? (findKind(facts) ?? '') : undefined;
+  return { wave: facts.deployment.wave, kind, hash: facts.desired?.hash };
+}
