@@ -53,7 +53,7 @@ test.each([
   ['one-cluster.json', 'table', /^TIME +USER/],
 ])('%s with -o %s shows who deleted the Secret where', async (log, format, expected) => {
   const result = await run(['filter', `${CASE}/${log}`, ...DELETIONS, '-o', format]);
-  expect(result).toEqual({ code: 0, out: expect.stringMatching(expected), err: '' });
+  expect(result).toEqual({ code: 0, out: expect.stringMatching(expected) as string, err: '' });
 });
 
 test("the guide's question about clusters is answered", async () => {
@@ -81,7 +81,7 @@ test('--cluster is an error if no event names a cluster', async () => {
   expect(result).toEqual({
     code: 2,
     out: '',
-    err: expect.stringContaining('no event in the log names a cluster'),
+    err: expect.stringContaining('no event in the log names a cluster') as string,
   });
   expect(result.err).not.toContain('No matching');
 });
@@ -173,7 +173,7 @@ test('JSON has the unchanged events, and a note only if they come from several c
   expect(await filter(stdin, '-')).toEqual({
     code: 0,
     out: joinLines([SECRET, SECRET]),
-    err: expect.stringContaining('several clusters (a and b)'),
+    err: expect.stringContaining('several clusters (a and b)') as string,
   });
   expect(await filter(stdin, '--cluster a')).toEqual({ code: 0, out: joinLines([SECRET]), err: '' });
 });

@@ -1,4 +1,4 @@
-import type { Clusters } from '../../../logs/audit-log/clusters.ts';
+import type { Clusters } from '../../../logs/simulate/count/clusters.ts';
 import type { DecodedText } from '../../../logs/audit-log/json-text.ts';
 import {
   CLUSTER_COLUMNS,

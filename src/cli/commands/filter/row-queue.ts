@@ -1,4 +1,4 @@
-import type { Clusters } from '../../../logs/audit-log/clusters.ts';
+import type { Clusters } from '../../../logs/simulate/count/clusters.ts';
 import type { Row } from '../../../logs/search/row.ts';
 import type { LogFile } from '../../input/log-files.ts';
 import { Timeline } from './timeline.ts';

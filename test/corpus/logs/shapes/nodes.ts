@@ -44,7 +44,7 @@ function interleave(lines: Lines): string[] {
   const [first, second] = [lines.slice(0, 4), lines.slice(4)].map((part, pod) =>
     part.flatMap((line) => k0sLines(line)).map((line) => `[pod/kmc-child-${pod}/controller] ${line}`),
   ) as [string[], string[]];
-  const long = second.findIndex((line) => line.includes(' chunk=2 '));
+  const long = second.findIndex((line) => line.endsWith(' chunk=2 component=kube-apiserver stream=stdout'));
   return [...second.slice(0, long), ...first, ...second.slice(long)];
 }
 

@@ -4,7 +4,7 @@ import { WRAPPERS } from '../../../../bench/simulate/wrappers.ts';
 import { getString } from '../../../../src/api/json.ts';
 import type { Shape } from '../../../corpus/logs/shape.ts';
 import { SHAPES } from '../../../corpus/logs/shapes.ts';
-import { goJson, parse, type Json } from '../../../corpus/logs/text.ts';
+import { goJson, parse } from '../../../corpus/logs/text.ts';
 import { sampleOrFull } from '../../../support/sample-size.ts';
 import { run, TestFolder } from '../../cli/run.ts';
 import { find } from './collect.ts';
@@ -137,7 +137,7 @@ async function search(shape: Shape, lines: readonly string[]) {
 }
 
 function summarize(line: string): unknown[] {
-  const event: Json = parse(line);
+  const event = parse(line);
   const paths = [
     'stageTimestamp',
     'auditID',

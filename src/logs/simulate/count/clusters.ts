@@ -1,4 +1,4 @@
-import { copyString } from '../../text/escape.ts';
+import { copyString } from '../../../text/escape.ts';
 
 /** The names are only needed for messages, so memory does not grow with the fleet. */
 const MAX_NAMES = 1000;
