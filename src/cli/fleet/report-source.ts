@@ -33,10 +33,9 @@ import {
   type ClusterDeployment,
 } from '../../operator/plan/objects/cluster-deployment.ts';
 import { findWindowWait, isScheduled } from './state/outlook.ts';
-import { listChanged } from './follow.ts';
+import { listChanged, type ItemSource } from './follow.ts';
 import { compareByKey, isSelected, type Selection } from './selection.ts';
 import type { Session } from './session.ts';
-import type { ItemSource } from './show.ts';
 import { isReleasedOutage } from '../../operator/plan/facts/released-messages.ts';
 import { readWait } from '../../operator/plan/reports/cluster/stored-wait.ts';
 

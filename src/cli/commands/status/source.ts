@@ -9,7 +9,8 @@ import { createReportSource } from '../../fleet/report-source.ts';
 import { selectClusters, selectUnenrolled, type Selection } from '../../fleet/selection.ts';
 import type { Session } from '../../fleet/session.ts';
 import { listSettingOwners } from '../../fleet/setting-warnings.ts';
-import { createFleetSource, type ItemSource } from '../../fleet/show.ts';
+import type { ItemSource } from '../../fleet/follow.ts';
+import { createFleetSource } from '../../fleet/show.ts';
 import { readSettingOwner, type SettingOwner } from '../../input/setting-owners.ts';
 import { UsageError, type Io } from '../../io.ts';
 
