@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
-import { forEachLimit } from '../../src/cli/fleet/read-fleet.ts';
+import { forEachLimit } from '../../src/cli/fleet/read/read-fleet.ts';
 import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { startControlPlane } from '../control-plane/start.ts';

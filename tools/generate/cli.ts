@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { addConnectionOptions } from '../../src/cli/fleet/session.ts';
+import { addConnectionOptions } from '../../src/cli/fleet/read/session.ts';
 import { EXIT, type Io } from '../../src/cli/io.ts';
 import { HELP_GROUPS, loadCommands, MIN_HELP_COLUMNS } from '../../src/cli/program.ts';
 import { code, page, table } from './markdown.ts';

@@ -3,7 +3,7 @@ import type { ClusterClass } from '../cluster-class/class.ts';
 import { generatePatches, type GeneratedPatches } from '../cluster-class/generate.ts';
 import { fetchClusterClass, findClusterClass } from '../cluster-class/read.ts';
 import type { LogSettings } from '../cluster-class/settings.ts';
-import { addConnectionOptions, withSession, type ConnectionOptions } from '../fleet/session.ts';
+import { addConnectionOptions, withSession, type ConnectionOptions } from '../fleet/read/session.ts';
 import { readInputs } from '../input/files.ts';
 import { collect, parseCount, parseNamespace, parseObjectName } from '../input/options.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../io.ts';

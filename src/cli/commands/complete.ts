@@ -4,7 +4,7 @@ import { PRESETS } from '../../analysis/presets/all.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 import { listAll } from '../../framework/kube/list-all.ts';
 import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
-import { resolveNamespace, withSession, type ScopeOptions } from '../fleet/session.ts';
+import { resolveNamespace, withSession, type ScopeOptions } from '../fleet/read/session.ts';
 import type { Io } from '../io.ts';
 import { GUIDES } from './docs.ts';
 import { KINDS } from './get.ts';

@@ -3,13 +3,13 @@ import type { Command } from 'commander';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
 import { getTargetState, type ClusterState } from '../fleet/state/cluster-state.ts';
 import { formatRunningCell } from '../fleet/cells.ts';
-import { readFleet, requireKind, CLUSTERS_HINT, POLICIES_HINT } from '../fleet/read-fleet.ts';
-import { buildForecastSettings, resolveNamespace, withSession } from '../fleet/session.ts';
+import { readFleet, requireKind, CLUSTERS_HINT, POLICIES_HINT } from '../fleet/read/read-fleet.ts';
+import { buildForecastSettings, resolveNamespace, withSession } from '../fleet/read/session.ts';
 import { selectPolicies, type PolicyState } from '../fleet/policy-state.ts';
 import { orDash, type View } from '../fleet/printer.ts';
 import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../fleet/selection.ts';
 import { addShowOptions, createFleetSource, show, type ShowOptions } from '../fleet/show.ts';
-import type { NamespacedName } from '../fleet/follow.ts';
+import type { NamespacedName } from '../fleet/read/follow.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../io.ts';
 import { COLUMN_GAP } from '../output/table.ts';
 

@@ -9,10 +9,10 @@ import { admitByGaps } from '../../operator/webhook/gaps.ts';
 import { explainKnownRevision } from '../../operator/webhook/known-revisions.ts';
 import { compareWithMinimums, readMinimums, type Minimums } from '../../operator/webhook/minimum.ts';
 import { findPredecessor } from '../../operator/webhook/predecessor.ts';
-import type { OperatorDeployment } from './operator-deployment.ts';
-import { findServingOperator } from './operator-settings.ts';
+import type { OperatorDeployment } from './read/operator-deployment.ts';
+import { findServingOperator } from './read/operator-settings.ts';
 import type { DesiredPolicy } from './overlay.ts';
-import { readFleet, type Fleet } from './read-fleet.ts';
+import { readFleet, type Fleet } from './read/read-fleet.ts';
 
 export interface Denial {
   message: string;

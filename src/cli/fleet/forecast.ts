@@ -12,7 +12,7 @@ import { decide } from '../../operator/plan/writes/decide.ts';
 import { joinSentences } from '../../text/format.ts';
 import type { OptionalInput, Plan, PlanSettings } from '../../operator/plan/types.ts';
 import type { ClusterInFleet } from './fleet-state.ts';
-import type { ObservedCluster } from './read-fleet.ts';
+import type { ObservedCluster } from './read/read-fleet.ts';
 import { assumeTurn, forecastSchedule, type Schedule } from './schedule.ts';
 import { findRejectedWrite } from './state/reported-condition.ts';
 

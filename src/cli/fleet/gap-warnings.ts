@@ -10,7 +10,7 @@ import type { AuditPolicy } from '../../policy/types.ts';
 import { count, formatList } from '../../text/format.ts';
 import { wrap } from '../output/wrap.ts';
 import type { ClusterState } from './state/cluster-state.ts';
-import { listStoredPolicies, type StoredPolicy } from './stored-policies.ts';
+import { listStoredPolicies, type StoredPolicy } from './read/stored-policies.ts';
 
 const MAX_WARNINGS = 10;
 const UNDECIDED = 'the policy is too large to rule out that it records credentials. Merge or remove rules';

@@ -1,6 +1,6 @@
 import { LAST_WAVE } from '../../operator/plan/objects/cluster-deployment.ts';
 import { formatList, formatNumber } from '../../text/format.ts';
-import type { NamespacedName } from './follow.ts';
+import type { NamespacedName } from './read/follow.ts';
 
 export const MAX_NAMES = 3;
 

@@ -9,7 +9,7 @@ import { evaluatePolicyRollout } from '../../operator/plan/reports/policy/policy
 import { countClusters, planReadiness } from '../../operator/plan/reports/policy/policy-status.ts';
 import { withSourceDelays } from '../../operator/controllers/policy/copies.ts';
 import type { Observed } from '../../operator/plan/types.ts';
-import { listSelectedKeys, type Fleet } from './read-fleet.ts';
+import { listSelectedKeys, type Fleet } from './read/read-fleet.ts';
 import { compareByKey, isSelected, type Selection } from './selection.ts';
 
 /** A policy and the number of clusters that use it, as printed by `-o json`. */

@@ -3,7 +3,7 @@ import { isFinished, NO_POLICY, type RolloutEntry } from '../../operator/plan/ob
 import type { ObjectMeta } from '../../operator/plan/objects/object-meta.ts';
 import { readRolloutRecord } from '../../operator/plan/facts/record.ts';
 import { findRevisionState } from './state/halts.ts';
-import type { Fleet } from './read-fleet.ts';
+import type { Fleet } from './read/read-fleet.ts';
 
 /** Chooses the revision that `undo` restores, and that `status` prints in its command. */
 

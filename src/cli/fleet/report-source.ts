@@ -33,9 +33,9 @@ import {
   type ClusterDeployment,
 } from '../../operator/plan/objects/cluster-deployment.ts';
 import { findWindowWait, isScheduled } from './state/outlook.ts';
-import { listChanged, type ItemSource } from './follow.ts';
+import { listChanged, type ItemSource } from './read/follow.ts';
 import { compareByKey, isSelected, type Selection } from './selection.ts';
-import type { Session } from './session.ts';
+import type { Session } from './read/session.ts';
 import { isReleasedOutage } from '../../operator/plan/facts/released-messages.ts';
 import { readWait } from '../../operator/plan/reports/cluster/stored-wait.ts';
 

@@ -11,7 +11,7 @@ import type { Observed } from '../../operator/plan/types.ts';
 import { readPolicyFile } from '../../policy/content.ts';
 import { sha256Hex } from '../../policy/hash.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
-import type { Fleet } from './read-fleet.ts';
+import type { Fleet } from './read/read-fleet.ts';
 
 /** The policy that a cluster's API servers are running, which may differ from the policy that the cluster references. */
 export interface RunningPolicy {

@@ -8,11 +8,11 @@ import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
 import type { PlanSettings } from '../../operator/plan/types.ts';
 import { listUnenrolled } from '../../operator/controllers/unenrolled.ts';
 import { describeUnenrolled, isLeftUnhealthy, readLeftHistory } from './enrolment.ts';
-import type { NamespacedName } from './follow.ts';
-import type { OperatorDeployment } from './operator-deployment.ts';
-import { findServingOperator } from './operator-settings.ts';
-import { listSelectedKeys, type Fleet } from './read-fleet.ts';
-import type { Session } from './session.ts';
+import type { NamespacedName } from './read/follow.ts';
+import type { OperatorDeployment } from './read/operator-deployment.ts';
+import { findServingOperator } from './read/operator-settings.ts';
+import { listSelectedKeys, type Fleet } from './read/read-fleet.ts';
+import type { Session } from './read/session.ts';
 
 export interface Selection {
   namespace: string | undefined;

@@ -1,4 +1,4 @@
-import { readDeployment } from '../../../src/cli/fleet/operator-deployment.ts';
+import { readDeployment } from '../../../src/cli/fleet/read/operator-deployment.ts';
 import { warnAboutOperatorVersion } from '../../../src/cli/fleet/operator-version.ts';
 
 const DIGEST = `@sha256:${'0'.repeat(64)}`;

@@ -1,6 +1,6 @@
 import { type View } from '../../../src/cli/fleet/printer.ts';
 import { show } from '../../../src/cli/fleet/show.ts';
-import type { NamespacedName } from '../../../src/cli/fleet/follow.ts';
+import type { NamespacedName } from '../../../src/cli/fleet/read/follow.ts';
 import { parseDuration } from '../../../src/cli/input/options.ts';
 import type { Io } from '../../../src/cli/io.ts';
 import { systemClock } from '../../../src/framework/runtime/clock.ts';

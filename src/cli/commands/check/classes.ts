@@ -3,7 +3,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { describeExtension, describePermanentField, findPatchProblem } from '../../cluster-class/check.ts';
 import { fetchClusterClass } from '../../cluster-class/read.ts';
-import type { Fleet } from '../../fleet/read-fleet.ts';
+import type { Fleet } from '../../fleet/read/read-fleet.ts';
 import { UsageError } from '../../io.ts';
 import { failed, info, ok, reportSkipped, warn, type Finding } from './finding.ts';
 import { checkAccess, type Account } from './permissions.ts';

@@ -9,7 +9,7 @@ import { count, formatList } from '../../../text/format.ts';
 import { describeUnenrolled } from '../../fleet/enrolment.ts';
 import { recommendDependency, warnAboutDependencies } from '../../fleet/flux-dependency.ts';
 import { MAX_NAMES } from '../../fleet/names.ts';
-import type { Fleet } from '../../fleet/read-fleet.ts';
+import type { Fleet } from '../../fleet/read/read-fleet.ts';
 import { determineMode, type Mode } from '../../fleet/state/cluster-state.ts';
 import type { CrdChecks } from './definitions.ts';
 import { failed, info, reportSkipped, warn, type Finding } from './finding.ts';

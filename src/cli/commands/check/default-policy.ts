@@ -3,7 +3,7 @@ import { CLUSTER_AUDIT_POLICIES, MUTATING_ADMISSION_POLICY_BINDINGS } from '../.
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { count } from '../../../text/format.ts';
-import { forEachLimit } from '../../fleet/read-fleet.ts';
+import { forEachLimit } from '../../fleet/read/read-fleet.ts';
 import { info, ok, reportSkipped, warn, type Finding } from './finding.ts';
 import type { ClustersByMode } from './clusters.ts';
 

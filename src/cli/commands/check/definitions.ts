@@ -5,7 +5,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
-import { findRawCrd, isServed, POLICIES_HINT } from '../../fleet/read-fleet.ts';
+import { findRawCrd, isServed, POLICIES_HINT } from '../../fleet/read/read-fleet.ts';
 import { failed, info, ok, warn, type Finding } from './finding.ts';
 import { checkAccess } from './permissions.ts';
 

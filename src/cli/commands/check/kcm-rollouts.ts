@@ -3,7 +3,7 @@ import { ANNOTATION_POLICY } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { formatList } from '../../../text/format.ts';
-import { isServed } from '../../fleet/read-fleet.ts';
+import { isServed } from '../../fleet/read/read-fleet.ts';
 import { failed, ok, reportSkipped, type Finding } from './finding.ts';
 import { checkAccess, type Account } from './permissions.ts';
 

@@ -8,7 +8,7 @@ import {
 import { WATCHED_CRDS } from '../../../operator/controllers/watched-kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
-import type { OperatorLocation } from '../../fleet/operator.ts';
+import type { OperatorLocation } from '../../fleet/read/operator.ts';
 import { failed, ok, reportSkipped, warn, type Finding } from './finding.ts';
 
 const CHECK = 'rbac';

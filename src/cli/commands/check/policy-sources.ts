@@ -7,7 +7,7 @@ import { readCrd } from '../../../operator/controllers/cluster-store.ts';
 import { getSourceKey } from '../../../operator/controllers/policy/copies.ts';
 import { readClusterAuditPolicy } from '../../../operator/plan/objects/audit-policy.ts';
 import { formatList } from '../../../text/format.ts';
-import { findRawCrd } from '../../fleet/read-fleet.ts';
+import { findRawCrd } from '../../fleet/read/read-fleet.ts';
 import { ok, reportSkipped, warn, type Finding } from './finding.ts';
 import { checkAccess, type Account } from './permissions.ts';
 

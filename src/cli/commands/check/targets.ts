@@ -4,7 +4,7 @@ import type { Assessment } from '../../../operator/plan/progress/assess.ts';
 import { isKubeadm, PLAIN_POLICY } from '../../../operator/plan/reports/cluster/missing-target.ts';
 import { PROBLEMS } from '../../../operator/plan/reports/cluster/problems.ts';
 import { hasTargetConflict } from '../../../operator/plan/writes/decide.ts';
-import type { Fleet } from '../../fleet/read-fleet.ts';
+import type { Fleet } from '../../fleet/read/read-fleet.ts';
 import { findOwnProblem } from '../../fleet/state/reported-condition.ts';
 import { warn, type Finding } from './finding.ts';
 

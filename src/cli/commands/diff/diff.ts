@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import type { RequestChanges } from '../../../analysis/diff/changes.ts';
 import { count } from '../../../text/format.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
-import { addConnectionOptions, type ConnectionOptions } from '../../fleet/session.ts';
+import { addConnectionOptions, type ConnectionOptions } from '../../fleet/read/session.ts';
 import {
   addAssumedVersionOption,
   createOutputOption,

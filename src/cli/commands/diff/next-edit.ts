@@ -6,7 +6,7 @@ import type { Observed } from '../../../operator/plan/types.ts';
 import { warnAboutReferenceWithoutProof } from '../../../operator/webhook/settings-review.ts';
 import type { EditImpact } from '../../fleet/forecast.ts';
 import type { ChangedReference } from '../../fleet/overlay.ts';
-import { readFleet, type Fleet } from '../../fleet/read-fleet.ts';
+import { readFleet, type Fleet } from '../../fleet/read/read-fleet.ts';
 import {
   findUntestedClusters,
   isInWaves,

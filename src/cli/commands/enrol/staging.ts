@@ -5,8 +5,8 @@ import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-d
 import { findTesters, type Obstacle } from '../../../operator/plan/order/testers.ts';
 import { formatKind } from '../../fleet/canary-wave.ts';
 import { listNames, MAX_NAMES } from '../../fleet/names.ts';
-import type { OperatorDeployment } from '../../fleet/operator-deployment.ts';
-import { findRolloutScope, findServingOperator } from '../../fleet/operator-settings.ts';
+import type { OperatorDeployment } from '../../fleet/read/operator-deployment.ts';
+import { findRolloutScope, findServingOperator } from '../../fleet/read/operator-settings.ts';
 import { UsageError } from '../../io.ts';
 import type { Candidate } from './candidates.ts';
 import { FIRST_WAVE, type Enrolled } from './layout.ts';

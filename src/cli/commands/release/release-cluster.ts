@@ -16,7 +16,7 @@ import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import { holdsInjectedPolicy } from '../../../operator/plan/objects/config-map.ts';
 import { getTerms } from '../../../operator/plan/objects/target-terms.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
-import type { Fleet } from '../../fleet/read-fleet.ts';
+import type { Fleet } from '../../fleet/read/read-fleet.ts';
 
 export interface ReleaseResult {
   isReleased: boolean;

@@ -3,7 +3,7 @@ import { CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
 import { ANNOTATION_DEFAULT, configMapName } from '../../../api/names.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { count } from '../../../text/format.ts';
-import { addOperatorOptions, type OperatorOptions } from '../../fleet/operator.ts';
+import { addOperatorOptions, type OperatorOptions } from '../../fleet/read/operator.ts';
 import {
   forEachLimit,
   readFleet,
@@ -11,7 +11,7 @@ import {
   listSelectedKeys,
   CLUSTERS_HINT,
   type Fleet,
-} from '../../fleet/read-fleet.ts';
+} from '../../fleet/read/read-fleet.ts';
 import { suggestOtherNamespaces } from '../../fleet/selection.ts';
 import {
   addScopeOptions,
@@ -19,7 +19,7 @@ import {
   withSession,
   type ScopeOptions,
   type Session,
-} from '../../fleet/session.ts';
+} from '../../fleet/read/session.ts';
 import { createDurationOption, parseCount } from '../../input/options.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { CROSS, INFO_MARK, printableLine, TICK } from '../../output/terminal.ts';

@@ -1,7 +1,7 @@
 import { FIELD_MANAGER } from '../../../api/names.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { Layout } from '../../fleet/notes.ts';
-import type { OperatorDeployment } from '../../fleet/operator-deployment.ts';
+import type { OperatorDeployment } from '../../fleet/read/operator-deployment.ts';
 import {
   DEFAULT_OPERATOR_NAMESPACE,
   findLabelledOperators,
@@ -9,8 +9,8 @@ import {
   locateOperator,
   type OperatorLocation,
   type OperatorOptions,
-} from '../../fleet/operator.ts';
-import type { Session } from '../../fleet/session.ts';
+} from '../../fleet/read/operator.ts';
+import type { Session } from '../../fleet/read/session.ts';
 import { formatParagraphs } from '../../output/paragraphs.ts';
 import { CROSS } from '../../output/terminal.ts';
 

@@ -8,11 +8,11 @@ import {
   groupByRevision,
   MAX_LISTED_CLUSTERS,
 } from '../../fleet/overview.ts';
-import type { Fleet } from '../../fleet/read-fleet.ts';
+import type { Fleet } from '../../fleet/read/read-fleet.ts';
 import { listRollouts } from '../../fleet/rollout-state.ts';
 import { listMissingNames } from '../../fleet/selection.ts';
 import { show, watchItems, type ShowOptions } from '../../fleet/show.ts';
-import type { Session } from '../../fleet/session.ts';
+import type { Session } from '../../fleet/read/session.ts';
 import type { Io } from '../../io.ts';
 import { COLUMN_GAP } from '../../output/table.ts';
 import { listColumns } from './columns.ts';

@@ -7,7 +7,7 @@ import { getPropagation, readClusterAuditPolicy } from '../../../operator/plan/o
 import { inheritDelays } from '../../../operator/plan/objects/distribution.ts';
 import { describeHold } from '../../../operator/plan/reports/cluster/messages.ts';
 import { listNames } from '../../fleet/names.ts';
-import { readPolicySources } from '../../fleet/policy-sources.ts';
+import { readPolicySources } from '../../fleet/read/policy-sources.ts';
 import { UsageError, type Io } from '../../io.ts';
 import { wrap } from '../../output/wrap.ts';
 import type { Subject } from './subject.ts';

@@ -5,7 +5,7 @@ import { count, formatTime } from '../../../text/format.ts';
 import { COLUMN_GAP } from '../../output/table.ts';
 import { wrap } from '../../output/wrap.ts';
 import { formatGapWarnings } from '../../fleet/gap-warnings.ts';
-import { CLUSTERS_HINT, forEachLimit, readFleet, requireKind } from '../../fleet/read-fleet.ts';
+import { CLUSTERS_HINT, forEachLimit, readFleet, requireKind } from '../../fleet/read/read-fleet.ts';
 import {
   addOutputOption,
   addScopeOptions,
@@ -15,7 +15,7 @@ import {
   type OutputFormat,
   type ScopeOptions,
   type Session,
-} from '../../fleet/session.ts';
+} from '../../fleet/read/session.ts';
 import { orDash, Printer, type View } from '../../fleet/printer.ts';
 import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../../fleet/selection.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';

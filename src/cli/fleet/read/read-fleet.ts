@@ -1,28 +1,28 @@
-import { getList, getString } from '../../api/json.ts';
-import * as kinds from '../../api/kinds.ts';
-import { parseConfigMapName, isObjectName } from '../../api/names.ts';
-import type { KubeClient } from '../../framework/kube/client.ts';
-import { isKubeError } from '../../framework/kube/errors.ts';
-import { listAll } from '../../framework/kube/list-all.ts';
-import type { ListScope } from '../../framework/kube/list-page.ts';
-import { getApiVersion } from '../../framework/kube/resources.ts';
-import type { Store, StoreItem } from '../../framework/runtime/store.ts';
-import { ClusterStore, readCrd, type Crd } from '../../operator/controllers/cluster-store.ts';
-import { ControlPlaneReader } from '../../operator/controllers/cluster/control-plane-reader.ts';
-import { lookUpConfigMap, observe } from '../../operator/controllers/cluster/observe.ts';
-import { getSourceKey } from '../../operator/controllers/policy/copies.ts';
+import { getList, getString } from '../../../api/json.ts';
+import * as kinds from '../../../api/kinds.ts';
+import { parseConfigMapName, isObjectName } from '../../../api/names.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import type { ListScope } from '../../../framework/kube/list-page.ts';
+import { getApiVersion } from '../../../framework/kube/resources.ts';
+import type { Store, StoreItem } from '../../../framework/runtime/store.ts';
+import { ClusterStore, readCrd, type Crd } from '../../../operator/controllers/cluster-store.ts';
+import { ControlPlaneReader } from '../../../operator/controllers/cluster/control-plane-reader.ts';
+import { lookUpConfigMap, observe } from '../../../operator/controllers/cluster/observe.ts';
+import { getSourceKey } from '../../../operator/controllers/policy/copies.ts';
 import {
   mapObservedKinds,
   WATCHED_CRDS,
   type KindVersions,
-} from '../../operator/controllers/watched-kinds.ts';
-import { readCapiCluster } from '../../operator/plan/objects/capi-cluster.ts';
-import type { PolicyConfigMap } from '../../operator/plan/objects/config-map.ts';
-import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
-import { findDeployedRef } from '../../operator/plan/facts/deployed-state.ts';
-import { estimateElapsed } from '../../operator/plan/progress/elapsed.ts';
-import type { Observed, OptionalInput } from '../../operator/plan/types.ts';
-import { UsageError } from '../io.ts';
+} from '../../../operator/controllers/watched-kinds.ts';
+import { readCapiCluster } from '../../../operator/plan/objects/capi-cluster.ts';
+import type { PolicyConfigMap } from '../../../operator/plan/objects/config-map.ts';
+import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import { findDeployedRef } from '../../../operator/plan/facts/deployed-state.ts';
+import { estimateElapsed } from '../../../operator/plan/progress/elapsed.ts';
+import type { Observed, OptionalInput } from '../../../operator/plan/types.ts';
+import { UsageError } from '../../io.ts';
 import { withRecordedInjection } from './hidden-injection.ts';
 import type { Session } from './session.ts';
 import { readPolicySources } from './policy-sources.ts';

@@ -1,14 +1,14 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { getString } from '../../api/json.ts';
-import { FIELD_MANAGER } from '../../api/names.ts';
-import { KubeClient } from '../../framework/kube/client.ts';
-import { type Connection, withImpersonation } from '../../framework/kube/connection.ts';
-import { isKubeError } from '../../framework/kube/errors.ts';
-import { findProxy } from '../../framework/kube/proxy.ts';
-import type { ConfigOverrides } from '../../framework/kube/kubeconfig.ts';
-import { type Clock, ServerClock, systemClock } from '../../framework/runtime/clock.ts';
-import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
-import type { PlanSettings } from '../../operator/plan/types.ts';
+import { getString } from '../../../api/json.ts';
+import { FIELD_MANAGER } from '../../../api/names.ts';
+import { KubeClient } from '../../../framework/kube/client.ts';
+import { type Connection, withImpersonation } from '../../../framework/kube/connection.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { findProxy } from '../../../framework/kube/proxy.ts';
+import type { ConfigOverrides } from '../../../framework/kube/kubeconfig.ts';
+import { type Clock, ServerClock, systemClock } from '../../../framework/runtime/clock.ts';
+import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
+import type { PlanSettings } from '../../../operator/plan/types.ts';
 import {
   addKubeconfigOptions,
   collect,
@@ -17,8 +17,8 @@ import {
   parseNamespace,
   type AssumedVersionOption,
   type KubeconfigOptions,
-} from '../input/options.ts';
-import { UsageError, VERSION, type Io } from '../io.ts';
+} from '../../input/options.ts';
+import { UsageError, VERSION, type Io } from '../../io.ts';
 import { Outage } from './outage.ts';
 
 export interface ConnectionOptions extends KubeconfigOptions, ConfigOverrides {
@@ -133,7 +133,7 @@ export async function withSession<T>(
   io: Io,
   work: (session: Session) => Promise<T>,
 ): Promise<T> {
-  const { HttpTransport } = await import('../../framework/kube/http-transport.ts');
+  const { HttpTransport } = await import('../../../framework/kube/http-transport.ts');
   const connection = applyImpersonation(options, await connect(options, io));
   const clock = new ServerClock(systemClock);
   const outage = new Outage(clock, io);
@@ -173,7 +173,7 @@ export async function connect(
   { isOperator = false } = {},
 ): Promise<Connection> {
   // Import lazily, because the kubeconfig modules are the slowest to load and `--help` does not need them.
-  const { KubeConfigError, loadConnection } = await import('../../framework/kube/kubeconfig.ts');
+  const { KubeConfigError, loadConnection } = await import('../../../framework/kube/kubeconfig.ts');
   try {
     const terminal = isOperator
       ? undefined

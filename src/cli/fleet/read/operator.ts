@@ -1,10 +1,10 @@
 import { Option, type Command } from 'commander';
-import { getNumber, getString } from '../../api/json.ts';
-import { DEPLOYMENTS, LEASES, type Resource } from '../../api/kinds.ts';
-import { FIELD_MANAGER } from '../../api/names.ts';
-import { isKubeError } from '../../framework/kube/errors.ts';
-import { listAll } from '../../framework/kube/list-all.ts';
-import { parseNamespace } from '../input/options.ts';
+import { getNumber, getString } from '../../../api/json.ts';
+import { DEPLOYMENTS, LEASES, type Resource } from '../../../api/kinds.ts';
+import { FIELD_MANAGER } from '../../../api/names.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { parseNamespace } from '../../input/options.ts';
 import { readDeployment, type OperatorDeployment } from './operator-deployment.ts';
 import type { Session } from './session.ts';
 

@@ -1,11 +1,14 @@
-import { readAcceptedGaps } from '../../analysis/lint/enforcement/acceptance.ts';
-import { at } from '../../api/json.ts';
-import { CLUSTER_AUDIT_POLICIES } from '../../api/kinds.ts';
-import type { KubeClient } from '../../framework/kube/client.ts';
-import { isKubeError } from '../../framework/kube/errors.ts';
-import { listAll } from '../../framework/kube/list-all.ts';
-import { getSourceKey, type KcmLocation } from '../../operator/controllers/policy/copies.ts';
-import { readClusterAuditPolicy, type ClusterAuditPolicy } from '../../operator/plan/objects/audit-policy.ts';
+import { readAcceptedGaps } from '../../../analysis/lint/enforcement/acceptance.ts';
+import { at } from '../../../api/json.ts';
+import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { getSourceKey, type KcmLocation } from '../../../operator/controllers/policy/copies.ts';
+import {
+  readClusterAuditPolicy,
+  type ClusterAuditPolicy,
+} from '../../../operator/plan/objects/audit-policy.ts';
 
 export interface StoredPolicy extends ClusterAuditPolicy {
   /** KCM does not copy annotations, so a copy has the accepted gaps of its source. */

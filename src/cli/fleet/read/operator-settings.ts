@@ -1,6 +1,6 @@
-import { DEFAULT_SETTINGS } from '../../operator/plan/defaults.ts';
-import type { PlanSettings } from '../../operator/plan/types.ts';
-import type { AssumedVersionOption } from '../input/options.ts';
+import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
+import type { PlanSettings } from '../../../operator/plan/types.ts';
+import type { AssumedVersionOption } from '../../input/options.ts';
 import type { OperatorDeployment } from './operator-deployment.ts';
 
 /** How the operator treats the clusters of one namespace. */

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import { KUBEADM_CONTROL_PLANES } from '../../api/kinds.ts';
-import { isKubeError } from '../../framework/kube/errors.ts';
-import type { Clock } from '../../framework/runtime/clock.ts';
-import { Reflectors } from '../../operator/controllers/reflectors.ts';
-import { mapObservedKinds } from '../../operator/controllers/watched-kinds.ts';
+import { KUBEADM_CONTROL_PLANES } from '../../../api/kinds.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import type { Clock } from '../../../framework/runtime/clock.ts';
+import { Reflectors } from '../../../operator/controllers/reflectors.ts';
+import { mapObservedKinds } from '../../../operator/controllers/watched-kinds.ts';
 import type { Fleet } from './read-fleet.ts';
 
 /** Watch events arrive in bursts, because a rollout updates several objects for each cluster. */
@@ -46,7 +46,7 @@ export async function follow<T extends NamespacedName>(
   signal.addEventListener('abort', () => wake(), { once: true });
   mapObservedKinds(cache, (_, store) => store.subscribe(() => wake()));
   cache.crds.subscribe(() => wake());
-  const { createLogger } = await import('../../framework/observability/logger.ts');
+  const { createLogger } = await import('../../../framework/observability/logger.ts');
   const reflectors = new Reflectors(cache, {
     client: session.client,
     clock: session.clock,

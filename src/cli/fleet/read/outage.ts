@@ -1,7 +1,7 @@
-import { isKubeError } from '../../framework/kube/errors.ts';
-import type { ExchangeInfo } from '../../framework/kube/http-transport.ts';
-import type { Clock } from '../../framework/runtime/clock.ts';
-import type { Io } from '../io.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import type { ExchangeInfo } from '../../../framework/kube/http-transport.ts';
+import type { Clock } from '../../../framework/runtime/clock.ts';
+import type { Io } from '../../io.ts';
 
 const WARN_AFTER_MS = 30_000;
 

@@ -1,7 +1,7 @@
-import { holdsInjectedPolicy } from '../../operator/plan/objects/config-map.ts';
-import { toInjectionTarget } from '../../operator/plan/objects/injection-target.ts';
-import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
-import type { Observed } from '../../operator/plan/types.ts';
+import { holdsInjectedPolicy } from '../../../operator/plan/objects/config-map.ts';
+import { toInjectionTarget } from '../../../operator/plan/objects/injection-target.ts';
+import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import type { Observed } from '../../../operator/plan/types.ts';
 
 /**
  * For a user who may not list Clusters or control planes, takes an injected cluster's target from the operator's record in the ConfigMap.

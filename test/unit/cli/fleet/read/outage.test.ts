@@ -1,5 +1,5 @@
-import { Outage } from '../../../src/cli/fleet/outage.ts';
-import { KubeError } from '../../../src/framework/kube/errors.ts';
+import { Outage } from '../../../../../src/cli/fleet/read/outage.ts';
+import { KubeError } from '../../../../../src/framework/kube/errors.ts';
 
 const REFUSED = {
   status: undefined,
