@@ -2,7 +2,7 @@ import { readMinimum } from '../../src/analysis/minimum/minimum.ts';
 import { buildCoverage } from '../../src/cli/fleet/audit-coverage/coverage.ts';
 import { renderCoverageReport } from '../../src/cli/fleet/audit-coverage/report.ts';
 import type { Scope } from '../../src/cli/fleet/audit-coverage/scope.ts';
-import type { RunningCluster } from '../../src/cli/fleet/running-policy.ts';
+import type { RunningCluster } from '../../src/cli/fleet/state/running-policy.ts';
 
 export const SCOPE: Scope = {
   server: 'https://management.example.com:6443/',

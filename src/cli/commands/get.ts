@@ -5,9 +5,9 @@ import { getTargetState, type ClusterState } from '../fleet/state/cluster-state.
 import { formatRunningCell } from '../fleet/cells.ts';
 import { readFleet, requireKind, CLUSTERS_HINT, POLICIES_HINT } from '../fleet/read/read-fleet.ts';
 import { buildForecastSettings, resolveNamespace, withSession } from '../fleet/read/session.ts';
-import { selectPolicies, type PolicyState } from '../fleet/policy-state.ts';
+import { selectPolicies, type PolicyState } from '../fleet/state/policy-state.ts';
 import { orDash, type View } from '../fleet/printer.ts';
-import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../fleet/selection.ts';
+import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../fleet/state/selection.ts';
 import { addShowOptions, createFleetSource, show, type ShowOptions } from '../fleet/show.ts';
 import type { NamespacedName } from '../fleet/read/follow.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../io.ts';

@@ -1,6 +1,6 @@
 import { ANNOTATION_DEFAULT, FLUX_SAFE_FLAG } from '../../api/names.ts';
 import type { Paragraph } from '../output/paragraphs.ts';
-import type { HaltState } from './halt-state.ts';
+import type { HaltState } from './state/halt-state.ts';
 import { listNames, MAX_NAMES } from './names.ts';
 import type { Layout } from './notes.ts';
 import { getStateTerms, type ClusterState } from './state/cluster-state.ts';

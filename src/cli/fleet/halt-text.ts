@@ -5,7 +5,7 @@ import { FORCE_RISK } from '../../operator/plan/reports/cluster/commands.ts';
 import { FIX_OR_TAKE_BACK, REVERT_OR_FIX } from '../../operator/plan/reports/cluster/way-back.ts';
 import { formatTime } from '../../text/format.ts';
 import type { Paragraph } from '../output/paragraphs.ts';
-import type { HaltState } from './halt-state.ts';
+import type { HaltState } from './state/halt-state.ts';
 import { listNames, qualifyName } from './names.ts';
 import type { Layout } from './notes.ts';
 import type { ClusterState } from './state/cluster-state.ts';

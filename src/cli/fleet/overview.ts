@@ -2,7 +2,7 @@ import type { ClusterState } from './state/cluster-state.ts';
 import { count } from '../../text/format.ts';
 import { formatParagraphs } from '../output/paragraphs.ts';
 import { describeActivity, explainQueue, formatProgress, GROUPS } from './activity.ts';
-import type { HaltState } from './halt-state.ts';
+import type { HaltState } from './state/halt-state.ts';
 import { describeUnusedHalt } from './halt-text.ts';
 import {
   describeStatus,

@@ -1,4 +1,4 @@
-import type { HaltState } from '../../../src/cli/fleet/halt-state.ts';
+import type { HaltState } from '../../../src/cli/fleet/state/halt-state.ts';
 import type { ClusterState } from '../../../src/cli/fleet/state/cluster-state.ts';
 
 export function cluster(name: string, parts: Partial<ClusterState> = {}): ClusterState {

@@ -1,13 +1,13 @@
 import { listColumns } from '../../../src/cli/commands/status/columns.ts';
 import { WatchView } from '../../../src/cli/commands/status/watch.ts';
-import type { HaltState } from '../../../src/cli/fleet/halt-state.ts';
+import type { HaltState } from '../../../src/cli/fleet/state/halt-state.ts';
 import type { Layout } from '../../../src/cli/fleet/notes.ts';
 import { formatHeadings, formatOverview } from '../../../src/cli/fleet/overview.ts';
 import { Printer } from '../../../src/cli/fleet/printer.ts';
 import type { Io } from '../../../src/cli/io.ts';
 import { parseTable } from '../../support/cli.ts';
 import type { ClusterState } from '../../../src/cli/fleet/state/cluster-state.ts';
-import { listRollouts } from '../../../src/cli/fleet/rollout-state.ts';
+import { listRollouts } from '../../../src/cli/fleet/state/rollout-state.ts';
 import { planCluster } from '../../../src/operator/plan/cluster.ts';
 import { readObjectMeta } from '../../../src/operator/plan/objects/object-meta.ts';
 import {

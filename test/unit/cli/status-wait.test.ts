@@ -1,5 +1,5 @@
 import { HaltDetector } from '../../../src/cli/commands/status/wait.ts';
-import type { HaltState } from '../../../src/cli/fleet/halt-state.ts';
+import type { HaltState } from '../../../src/cli/fleet/state/halt-state.ts';
 import type { ClusterState } from '../../../src/cli/fleet/state/cluster-state.ts';
 import { cluster, HALT, queued, updating } from './cluster-states.ts';
 

@@ -1,5 +1,5 @@
 import { findAnnotationOwner, findGitOpsOwner } from '../../../src/operator/plan/objects/gitops-owner.ts';
-import { findPreviousRevisions } from '../../../src/cli/fleet/previous-revision.ts';
+import { findPreviousRevisions } from '../../../src/cli/fleet/state/previous-revision.ts';
 import type { Phase } from '../../../src/operator/plan/objects/changes.ts';
 import { run } from './run.ts';
 

@@ -6,7 +6,7 @@ import { assessCluster } from '../../../operator/plan/progress/assess.ts';
 import { describeKcmConflict } from '../../../operator/plan/reports/cluster/problems.ts';
 import type { PlanSettings } from '../../../operator/plan/types.ts';
 import { count, formatList } from '../../../text/format.ts';
-import { describeUnenrolled } from '../../fleet/enrolment.ts';
+import { describeUnenrolled } from '../../fleet/state/enrolment.ts';
 import { recommendDependency, warnAboutDependencies } from '../../fleet/flux-dependency.ts';
 import { MAX_NAMES } from '../../fleet/names.ts';
 import type { Fleet } from '../../fleet/read/read-fleet.ts';

@@ -12,7 +12,7 @@ import {
   CLUSTERS_HINT,
   type Fleet,
 } from '../../fleet/read/read-fleet.ts';
-import { suggestOtherNamespaces } from '../../fleet/selection.ts';
+import { suggestOtherNamespaces } from '../../fleet/state/selection.ts';
 import {
   addScopeOptions,
   resolveNamespace,

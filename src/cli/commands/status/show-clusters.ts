@@ -1,6 +1,6 @@
 import { CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
 import { affectsResult, type ClusterState } from '../../fleet/state/cluster-state.ts';
-import { listHalts, type HaltState } from '../../fleet/halt-state.ts';
+import { listHalts, type HaltState } from '../../fleet/state/halt-state.ts';
 import type { Layout } from '../../fleet/notes.ts';
 import {
   formatHeadings,
@@ -9,8 +9,8 @@ import {
   MAX_LISTED_CLUSTERS,
 } from '../../fleet/overview.ts';
 import type { Fleet } from '../../fleet/read/read-fleet.ts';
-import { listRollouts } from '../../fleet/rollout-state.ts';
-import { listMissingNames } from '../../fleet/selection.ts';
+import { listRollouts } from '../../fleet/state/rollout-state.ts';
+import { listMissingNames } from '../../fleet/state/selection.ts';
 import { show, watchItems, type ShowOptions } from '../../fleet/show.ts';
 import type { Session } from '../../fleet/read/session.ts';
 import type { Io } from '../../io.ts';

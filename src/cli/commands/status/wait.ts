@@ -1,4 +1,4 @@
-import type { HaltState } from '../../fleet/halt-state.ts';
+import type { HaltState } from '../../fleet/state/halt-state.ts';
 import { isBrokenByDesired } from '../../fleet/heading.ts';
 import type { ClusterState } from '../../fleet/state/cluster-state.ts';
 import { FAILED_STATE } from '../../fleet/state/state-names.ts';

@@ -1,6 +1,6 @@
 import type { ClusterState } from '../../fleet/state/cluster-state.ts';
 import { warnAboutDependencies } from '../../fleet/flux-dependency.ts';
-import type { Selection } from '../../fleet/selection.ts';
+import type { Selection } from '../../fleet/state/selection.ts';
 import { warnAboutSettings } from '../../fleet/setting-warnings.ts';
 import { wrap } from '../../output/wrap.ts';
 import type { StatusSource } from './source.ts';

@@ -2,7 +2,7 @@ import type { ClusterState } from '../../fleet/state/cluster-state.ts';
 import { describeActivity, formatActivity } from '../../fleet/activity.ts';
 import { formatRunningCell } from '../../fleet/cells.ts';
 import { createChangeFilter } from '../../fleet/read/follow.ts';
-import type { HaltState } from '../../fleet/halt-state.ts';
+import type { HaltState } from '../../fleet/state/halt-state.ts';
 import { describeSubject, formatHeading, type Rollout } from '../../fleet/heading.ts';
 import type { Layout } from '../../fleet/notes.ts';
 import { formatOverview, groupByRevision } from '../../fleet/overview.ts';

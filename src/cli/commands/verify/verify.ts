@@ -17,7 +17,7 @@ import {
   type Session,
 } from '../../fleet/read/session.ts';
 import { orDash, Printer, type View } from '../../fleet/printer.ts';
-import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../../fleet/selection.ts';
+import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../../fleet/state/selection.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { printableLine } from '../../output/terminal.ts';
 import { verifyEnforcement, type ClusterAccess, type Verification } from './prove.ts';

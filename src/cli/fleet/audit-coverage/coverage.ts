@@ -5,8 +5,8 @@ import {
   type Finding,
   type RequirementResult,
   type ComplianceResult,
-} from '../compliance.ts';
-import type { RunningCluster } from '../running-policy.ts';
+} from '../state/compliance.ts';
+import type { RunningCluster } from '../state/running-policy.ts';
 
 /** The verdicts shown to users, ordered from worst to best. */
 export const VERDICTS = ['Fail', 'Not verified', 'Pass'] as const;

@@ -1,4 +1,4 @@
-import type { Selection } from '../selection.ts';
+import type { Selection } from '../state/selection.ts';
 
 /** Describes which clusters and which minimum policy a report covers. */
 export interface Scope {

@@ -1,5 +1,5 @@
 import { crdName, MANAGEMENTS } from '../../../../src/api/kinds.ts';
-import { describeUnenrolled } from '../../../../src/cli/fleet/enrolment.ts';
+import { describeUnenrolled } from '../../../../src/cli/fleet/state/enrolment.ts';
 import { ClusterStore, readCrd } from '../../../../src/operator/controllers/cluster-store.ts';
 import { countUnenrolled, listUnenrolled } from '../../../../src/operator/controllers/unenrolled.ts';
 import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-cluster.ts';

@@ -1,10 +1,10 @@
 // The advice during a stall must harm nobody who follows it.
 import { readFileSync } from 'node:fs';
 import { formatTrees } from '../../../../../src/cli/commands/status/tree.ts';
-import { listHalts } from '../../../../../src/cli/fleet/halt-state.ts';
+import { listHalts } from '../../../../../src/cli/fleet/state/halt-state.ts';
 import { formatOverview } from '../../../../../src/cli/fleet/overview.ts';
 import { readFleet } from '../../../../../src/cli/fleet/read/read-fleet.ts';
-import { selectClusters } from '../../../../../src/cli/fleet/selection.ts';
+import { selectClusters } from '../../../../../src/cli/fleet/state/selection.ts';
 import { buildForecastSettings } from '../../../../../src/cli/fleet/read/session.ts';
 import { connect, printStatus } from '../../../../model/status.ts';
 import { expectGolden } from '../../../../support/golden.ts';

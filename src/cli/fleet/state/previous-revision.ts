@@ -1,9 +1,9 @@
-import { observe } from '../../operator/controllers/cluster/observe.ts';
-import { isFinished, NO_POLICY, type RolloutEntry } from '../../operator/plan/objects/changes.ts';
-import type { ObjectMeta } from '../../operator/plan/objects/object-meta.ts';
-import { readRolloutRecord } from '../../operator/plan/facts/record.ts';
-import { findRevisionState } from './state/halts.ts';
-import type { Fleet } from './read/read-fleet.ts';
+import { observe } from '../../../operator/controllers/cluster/observe.ts';
+import { isFinished, NO_POLICY, type RolloutEntry } from '../../../operator/plan/objects/changes.ts';
+import type { ObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import { readRolloutRecord } from '../../../operator/plan/facts/record.ts';
+import { findRevisionState } from './halts.ts';
+import type { Fleet } from '../read/read-fleet.ts';
 
 /** Chooses the revision that `undo` restores, and that `status` prints in its command. */
 

@@ -1,9 +1,9 @@
-import { estimateElapsed } from '../../../src/operator/plan/progress/elapsed.ts';
-import { evaluateClusterState } from '../../../src/cli/fleet/state/cluster-state.ts';
-import { deriveReportedState } from '../../../src/cli/fleet/report-source.ts';
-import { readClusterAuditReport } from '../../../src/operator/plan/objects/audit-report.ts';
-import { readControlPlane } from '../../../src/operator/plan/objects/control-plane.ts';
-import type { Observed } from '../../../src/operator/plan/types.ts';
+import { estimateElapsed } from '../../../../../src/operator/plan/progress/elapsed.ts';
+import { evaluateClusterState } from '../../../../../src/cli/fleet/state/cluster-state.ts';
+import { deriveReportedState } from '../../../../../src/cli/fleet/state/report-source.ts';
+import { readClusterAuditReport } from '../../../../../src/operator/plan/objects/audit-report.ts';
+import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
+import type { Observed } from '../../../../../src/operator/plan/types.ts';
 import {
   accepted,
   capiCluster,
@@ -19,10 +19,10 @@ import {
   settings,
   SETTLED,
   without,
-} from '../operator/plan/fixtures.ts';
-import { halted } from './halted.ts';
-import { describeActivity } from '../../../src/cli/fleet/activity.ts';
-import * as r from '../operator/plan/progress/fixtures.ts';
+} from '../../../operator/plan/fixtures.ts';
+import { halted } from '../../halted.ts';
+import { describeActivity } from '../../../../../src/cli/fleet/activity.ts';
+import * as r from '../../../operator/plan/progress/fixtures.ts';
 
 const metadata = accepted(policy());
 const inPlace = deployedCluster(metadata);

@@ -1,8 +1,8 @@
-import { listColumns } from '../../../src/cli/commands/status/columns.ts';
-import { evaluateClusterState } from '../../../src/cli/fleet/state/cluster-state.ts';
-import { findRunningRevision } from '../../../src/cli/fleet/state/running-revision.ts';
-import { parseRolloutEntries } from '../../../src/operator/plan/objects/changes.ts';
-import { settings, steady } from '../operator/plan/fixtures.ts';
+import { listColumns } from '../../../../../src/cli/commands/status/columns.ts';
+import { evaluateClusterState } from '../../../../../src/cli/fleet/state/cluster-state.ts';
+import { findRunningRevision } from '../../../../../src/cli/fleet/state/running-revision.ts';
+import { parseRolloutEntries } from '../../../../../src/operator/plan/objects/changes.ts';
+import { settings, steady } from '../../../operator/plan/fixtures.ts';
 
 const [OLD, NEW] = ['11111111', '22222222'];
 const base = evaluateClusterState(steady, settings, false);

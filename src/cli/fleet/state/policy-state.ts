@@ -1,15 +1,15 @@
-import type { ConditionContent } from '../../api/condition.ts';
-import { CLUSTER_AUDIT_POLICIES } from '../../api/kinds.ts';
-import { findPolicyClusters } from '../../operator/controllers/cluster/observe.ts';
-import { isObserver } from '../../operator/plan/facts/deployed-state.ts';
-import { getPropagation, type ClusterAuditPolicy } from '../../operator/plan/objects/audit-policy.ts';
-import { findRevisionState } from './state/halts.ts';
-import { findCurrentRolledOut } from './state/reported-condition.ts';
-import { evaluatePolicyRollout } from '../../operator/plan/reports/policy/policy-rollout.ts';
-import { countClusters, planReadiness } from '../../operator/plan/reports/policy/policy-status.ts';
-import { withSourceDelays } from '../../operator/controllers/policy/copies.ts';
-import type { Observed } from '../../operator/plan/types.ts';
-import { listSelectedKeys, type Fleet } from './read/read-fleet.ts';
+import type { ConditionContent } from '../../../api/condition.ts';
+import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
+import { findPolicyClusters } from '../../../operator/controllers/cluster/observe.ts';
+import { isObserver } from '../../../operator/plan/facts/deployed-state.ts';
+import { getPropagation, type ClusterAuditPolicy } from '../../../operator/plan/objects/audit-policy.ts';
+import { findRevisionState } from './halts.ts';
+import { findCurrentRolledOut } from './reported-condition.ts';
+import { evaluatePolicyRollout } from '../../../operator/plan/reports/policy/policy-rollout.ts';
+import { countClusters, planReadiness } from '../../../operator/plan/reports/policy/policy-status.ts';
+import { withSourceDelays } from '../../../operator/controllers/policy/copies.ts';
+import type { Observed } from '../../../operator/plan/types.ts';
+import { listSelectedKeys, type Fleet } from '../read/read-fleet.ts';
 import { compareByKey, isSelected, type Selection } from './selection.ts';
 
 /** A policy and the number of clusters that use it, as printed by `-o json`. */

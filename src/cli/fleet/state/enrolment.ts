@@ -1,18 +1,18 @@
-import { MANAGEMENTS } from '../../api/kinds.ts';
-import { ANNOTATION_DEFAULT, configMapName } from '../../api/names.ts';
-import type { ClusterStore } from '../../operator/controllers/cluster-store.ts';
-import type { UnenrolledCluster } from '../../operator/controllers/unenrolled.ts';
-import { reportsDefiniteOutage } from '../../operator/plan/facts/control-plane.ts';
-import type { RolloutEntry } from '../../operator/plan/objects/changes.ts';
+import { MANAGEMENTS } from '../../../api/kinds.ts';
+import { ANNOTATION_DEFAULT, configMapName } from '../../../api/names.ts';
+import type { ClusterStore } from '../../../operator/controllers/cluster-store.ts';
+import type { UnenrolledCluster } from '../../../operator/controllers/unenrolled.ts';
+import { reportsDefiniteOutage } from '../../../operator/plan/facts/control-plane.ts';
+import type { RolloutEntry } from '../../../operator/plan/objects/changes.ts';
 import {
   describeUnsupportedCluster,
   isKubeadm,
   PLAIN_POLICY,
   suggestInjection,
   suggestPath,
-} from '../../operator/plan/reports/cluster/missing-target.ts';
-import type { PlanSettings } from '../../operator/plan/types.ts';
-import { joinSentences } from '../../text/format.ts';
+} from '../../../operator/plan/reports/cluster/missing-target.ts';
+import type { PlanSettings } from '../../../operator/plan/types.ts';
+import { joinSentences } from '../../../text/format.ts';
 
 type Settings = Pick<PlanSettings, 'injection'>;
 

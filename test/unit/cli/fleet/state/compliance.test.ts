@@ -1,20 +1,20 @@
-import { checkMinimum } from '../../../src/analysis/minimum/search.ts';
-import { evaluateClusterState, type ClusterState } from '../../../src/cli/fleet/state/cluster-state.ts';
-import { buildCoverage } from '../../../src/cli/fleet/audit-coverage/coverage.ts';
-import { formatCoverage } from '../../../src/cli/fleet/audit-coverage/terminal.ts';
-import { evaluateRequirements, summarizeCompliance } from '../../../src/cli/fleet/compliance.ts';
+import { checkMinimum } from '../../../../../src/analysis/minimum/search.ts';
+import { evaluateClusterState, type ClusterState } from '../../../../../src/cli/fleet/state/cluster-state.ts';
+import { buildCoverage } from '../../../../../src/cli/fleet/audit-coverage/coverage.ts';
+import { formatCoverage } from '../../../../../src/cli/fleet/audit-coverage/terminal.ts';
+import { evaluateRequirements, summarizeCompliance } from '../../../../../src/cli/fleet/state/compliance.ts';
 import {
   determineRunningPolicy,
   readNodeStatus,
   type RunningCluster,
   type NodeStatus,
-} from '../../../src/cli/fleet/running-policy.ts';
-import { readCapiCluster } from '../../../src/operator/plan/objects/capi-cluster.ts';
-import type { Phase } from '../../../src/operator/plan/objects/changes.ts';
-import type { AuditPolicy } from '../../../src/policy/types.ts';
-import { SCOPE } from '../../support/coverage.ts';
-import { edited, metadata, observed, request, settings, steady } from '../operator/plan/fixtures.ts';
-import { run } from './run.ts';
+} from '../../../../../src/cli/fleet/state/running-policy.ts';
+import { readCapiCluster } from '../../../../../src/operator/plan/objects/capi-cluster.ts';
+import type { Phase } from '../../../../../src/operator/plan/objects/changes.ts';
+import type { AuditPolicy } from '../../../../../src/policy/types.ts';
+import { SCOPE } from '../../../../support/coverage.ts';
+import { edited, metadata, observed, request, settings, steady } from '../../../operator/plan/fixtures.ts';
+import { run } from '../../run.ts';
 
 const [MAY, JUNE] = ['2026-05-01T00:00:00.000Z', '2026-06-01T00:00:00.000Z'];
 

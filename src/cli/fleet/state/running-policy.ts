@@ -1,17 +1,17 @@
-import { getString } from '../../api/json.ts';
-import { CONFIG_MAPS, CONTROLLER_REVISIONS, type Resource } from '../../api/kinds.ts';
-import { POLICY_KEY } from '../../api/names.ts';
-import { isKubeError } from '../../framework/kube/errors.ts';
-import { isFinished, NO_POLICY, type RolloutEntry } from '../../operator/plan/objects/changes.ts';
-import { checkPolicyMounted, deriveControlPlaneState } from '../../operator/plan/facts/control-plane.ts';
-import { getStateTerms, getTargetState, type ClusterState } from './state/cluster-state.ts';
-import { CONTROL_PLANE_UNREADABLE } from './state/reported-condition.ts';
-import { formatState } from './state/state-names.ts';
-import type { Observed } from '../../operator/plan/types.ts';
-import { readPolicyFile } from '../../policy/content.ts';
-import { sha256Hex } from '../../policy/hash.ts';
-import type { AuditPolicy } from '../../policy/types.ts';
-import type { Fleet } from './read/read-fleet.ts';
+import { getString } from '../../../api/json.ts';
+import { CONFIG_MAPS, CONTROLLER_REVISIONS, type Resource } from '../../../api/kinds.ts';
+import { POLICY_KEY } from '../../../api/names.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { isFinished, NO_POLICY, type RolloutEntry } from '../../../operator/plan/objects/changes.ts';
+import { checkPolicyMounted, deriveControlPlaneState } from '../../../operator/plan/facts/control-plane.ts';
+import { getStateTerms, getTargetState, type ClusterState } from './cluster-state.ts';
+import { CONTROL_PLANE_UNREADABLE } from './reported-condition.ts';
+import { formatState } from './state-names.ts';
+import type { Observed } from '../../../operator/plan/types.ts';
+import { readPolicyFile } from '../../../policy/content.ts';
+import { sha256Hex } from '../../../policy/hash.ts';
+import type { AuditPolicy } from '../../../policy/types.ts';
+import type { Fleet } from '../read/read-fleet.ts';
 
 /** The policy that a cluster's API servers are running, which may differ from the policy that the cluster references. */
 export interface RunningPolicy {

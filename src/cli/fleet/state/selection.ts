@@ -1,18 +1,18 @@
-import { CLUSTER_DEPLOYMENTS, type Resource } from '../../api/kinds.ts';
-import { isKubeError } from '../../framework/kube/errors.ts';
-import { listAll } from '../../framework/kube/list-all.ts';
-import { buildUnenrolledState, evaluateClusterState, type ClusterState } from './state/cluster-state.ts';
-import { describeExternalHalt } from './state/halts.ts';
-import { joinSentences } from '../../text/format.ts';
-import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
-import type { PlanSettings } from '../../operator/plan/types.ts';
-import { listUnenrolled } from '../../operator/controllers/unenrolled.ts';
+import { CLUSTER_DEPLOYMENTS, type Resource } from '../../../api/kinds.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { buildUnenrolledState, evaluateClusterState, type ClusterState } from './cluster-state.ts';
+import { describeExternalHalt } from './halts.ts';
+import { joinSentences } from '../../../text/format.ts';
+import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import type { PlanSettings } from '../../../operator/plan/types.ts';
+import { listUnenrolled } from '../../../operator/controllers/unenrolled.ts';
 import { describeUnenrolled, isLeftUnhealthy, readLeftHistory } from './enrolment.ts';
-import type { NamespacedName } from './read/follow.ts';
-import type { OperatorDeployment } from './read/operator-deployment.ts';
-import { findServingOperator } from './read/operator-settings.ts';
-import { listSelectedKeys, type Fleet } from './read/read-fleet.ts';
-import type { Session } from './read/session.ts';
+import type { NamespacedName } from '../read/follow.ts';
+import type { OperatorDeployment } from '../read/operator-deployment.ts';
+import { findServingOperator } from '../read/operator-settings.ts';
+import { listSelectedKeys, type Fleet } from '../read/read-fleet.ts';
+import type { Session } from '../read/session.ts';
 
 export interface Selection {
   namespace: string | undefined;

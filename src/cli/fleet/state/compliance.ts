@@ -1,6 +1,10 @@
-import type { Minimum } from '../../analysis/minimum/minimum.ts';
-import { checkMinimum, formatShortfallExample, type MinimumResult } from '../../analysis/minimum/search.ts';
-import type { AuditPolicy } from '../../policy/types.ts';
+import type { Minimum } from '../../../analysis/minimum/minimum.ts';
+import {
+  checkMinimum,
+  formatShortfallExample,
+  type MinimumResult,
+} from '../../../analysis/minimum/search.ts';
+import type { AuditPolicy } from '../../../policy/types.ts';
 import type { RunningCluster } from './running-policy.ts';
 
 /** Ordered from worst to best. */

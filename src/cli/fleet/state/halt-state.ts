@@ -1,16 +1,19 @@
-import { CLUSTER_AUDIT_POLICIES, CONTROLLER_REVISIONS } from '../../api/kinds.ts';
-import { ANNOTATION_FAILURE, ANNOTATION_CANARY, revisionName } from '../../api/names.ts';
-import { OTHER_NAMESPACE, type Halt, type StoredRevision } from '../../operator/plan/objects/revision.ts';
-import { deriveFacts } from '../../operator/plan/facts/facts.ts';
-import { isBrokenBy, readRolloutRecord } from '../../operator/plan/facts/record.ts';
-import { findHalt } from '../../operator/plan/order/summary.ts';
-import { formatChangeNowCommand, formatUndoCommand } from '../../operator/plan/reports/cluster/commands.ts';
-import { announceEtcdStep } from '../../operator/plan/reports/cluster/recovery-advice.ts';
-import type { ClusterState } from './state/cluster-state.ts';
-import { chooseRecovery, listFailed } from './state/recovery.ts';
-import type { NamespacedName } from './read/follow.ts';
-import { MAX_NAMES } from './names.ts';
-import type { Fleet } from './read/read-fleet.ts';
+import { CLUSTER_AUDIT_POLICIES, CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
+import { ANNOTATION_FAILURE, ANNOTATION_CANARY, revisionName } from '../../../api/names.ts';
+import { OTHER_NAMESPACE, type Halt, type StoredRevision } from '../../../operator/plan/objects/revision.ts';
+import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
+import { isBrokenBy, readRolloutRecord } from '../../../operator/plan/facts/record.ts';
+import { findHalt } from '../../../operator/plan/order/summary.ts';
+import {
+  formatChangeNowCommand,
+  formatUndoCommand,
+} from '../../../operator/plan/reports/cluster/commands.ts';
+import { announceEtcdStep } from '../../../operator/plan/reports/cluster/recovery-advice.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { chooseRecovery, listFailed } from './recovery.ts';
+import type { NamespacedName } from '../read/follow.ts';
+import { MAX_NAMES } from '../names.ts';
+import type { Fleet } from '../read/read-fleet.ts';
 import { createChooser, isStored, isUnedited } from './previous-revision.ts';
 
 /** A halted rollout, as printed by `-o json`. */

@@ -1,5 +1,5 @@
-import type { ClusterState } from './state/cluster-state.ts';
-import { FAILED_STATE } from './state/state-names.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { FAILED_STATE } from './state-names.ts';
 
 /** The rollout progress of one policy, as printed by `-o json`. */
 export interface RolloutState {
