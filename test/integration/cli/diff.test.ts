@@ -1,4 +1,4 @@
-import { LiveObjects } from '../../../src/cli/fleet/live-objects.ts';
+import { LiveObjects } from '../../../src/cli/fleet/forecast/live-objects.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig } from '../../support/api.ts';
 import { parseOutput, parseTable, runOn } from '../../support/cli.ts';

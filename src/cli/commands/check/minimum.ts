@@ -2,7 +2,7 @@ import { MINIMUM_KEYS } from '../../../analysis/minimum/minimum.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { count } from '../../../text/format.ts';
-import { fetchMinimums } from '../../fleet/admission.ts';
+import { fetchMinimums } from '../../fleet/forecast/admission.ts';
 import { ok, reportSkipped, warn, type Finding } from './finding.ts';
 
 /**

@@ -2,8 +2,8 @@ import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
 import { findTesters, toCandidate } from '../../../operator/plan/order/testers.ts';
 import type { Observed, PlanSettings } from '../../../operator/plan/types.ts';
 import { describeObstacle } from '../../fleet/canary-wave.ts';
-import type { FleetForecast } from '../../fleet/fleet-state.ts';
-import { forecastImpact } from '../../fleet/forecast.ts';
+import type { FleetForecast } from '../../fleet/forecast/fleet-state.ts';
+import { forecastImpact } from '../../fleet/forecast/forecast.ts';
 import { listNames } from '../../fleet/names.ts';
 import { getScope } from '../../fleet/wave-warnings.ts';
 

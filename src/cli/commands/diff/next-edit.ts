@@ -4,8 +4,8 @@ import { deriveFacts, type ClusterFacts } from '../../../operator/plan/facts/fac
 import { findTesters } from '../../../operator/plan/order/testers.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { warnAboutReferenceWithoutProof } from '../../../operator/webhook/settings-review.ts';
-import type { EditImpact } from '../../fleet/forecast.ts';
-import type { ChangedReference } from '../../fleet/overlay.ts';
+import type { EditImpact } from '../../fleet/forecast/forecast.ts';
+import type { ChangedReference } from '../../fleet/forecast/overlay.ts';
 import { readFleet, type Fleet } from '../../fleet/read/read-fleet.ts';
 import {
   findUntestedClusters,

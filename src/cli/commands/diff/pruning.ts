@@ -2,7 +2,7 @@ import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../../api/kinds.
 import { readClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { findApplier } from '../../../operator/plan/objects/gitops-owner.ts';
 import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
-import type { LiveObjects } from '../../fleet/live-objects.ts';
+import type { LiveObjects } from '../../fleet/forecast/live-objects.ts';
 import { listNames } from '../../fleet/names.ts';
 import type { Manifests } from '../../input/manifests.ts';
 

@@ -1,6 +1,6 @@
 import { diffRequests, type RequestChanges } from '../../../analysis/diff/changes.ts';
 import { count } from '../../../text/format.ts';
-import type { ChangedReference, ResolvedReference } from '../../fleet/overlay.ts';
+import type { ChangedReference, ResolvedReference } from '../../fleet/forecast/overlay.ts';
 import {
   changeToJson,
   compare,

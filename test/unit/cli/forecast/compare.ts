@@ -1,6 +1,6 @@
 import { formatFleetDiff } from '../../../../src/cli/commands/diff/fleet-output.ts';
 import { isDifferent, type FleetDiff } from '../../../../src/cli/commands/diff/fleet.ts';
-import type { EditImpact } from '../../../../src/cli/fleet/forecast.ts';
+import type { EditImpact } from '../../../../src/cli/fleet/forecast/forecast.ts';
 import type { Commit, Site, View } from './site.ts';
 
 /** Long enough for all three updates. A closed window stays closed for longer. */

@@ -1,6 +1,6 @@
-import { formatOrder } from '../../../src/cli/commands/diff/order.ts';
-import { forecastEditImpact } from '../../../src/cli/fleet/forecast.ts';
-import type { Observed } from '../../../src/operator/plan/types.ts';
+import { formatOrder } from '../../../../src/cli/commands/diff/order.ts';
+import { forecastEditImpact } from '../../../../src/cli/fleet/forecast/forecast.ts';
+import type { Observed } from '../../../../src/operator/plan/types.ts';
 import {
   accepted,
   delivered,
@@ -10,9 +10,9 @@ import {
   policy,
   settings,
   without,
-} from '../operator/plan/fixtures.ts';
-import { buildWindow } from '../../support/window.ts';
-import { halted } from './halted.ts';
+} from '../../operator/plan/fixtures.ts';
+import { buildWindow } from '../../../support/window.ts';
+import { halted } from '../halted.ts';
 
 const metadata = accepted(policy());
 const inPlace = deployedCluster(metadata);

@@ -1,20 +1,20 @@
-import { planCluster } from '../../operator/plan/cluster.ts';
-import { getControlPlaneSize } from '../../operator/plan/facts/control-plane.ts';
-import { describeQuorumRisk } from '../../operator/plan/facts/etcd.ts';
-import { assessCluster, type Assessment } from '../../operator/plan/progress/assess.ts';
-import { describeDecision } from '../../operator/plan/reports/cluster/describe.ts';
-import { describeUnsupportedPolicy } from '../../operator/plan/reports/cluster/messages.ts';
-import { evaluateReport } from '../../operator/plan/reports/kcm/audit-report-verdict.ts';
-import { describeActions } from './state/cluster-state.ts';
-import { classifyPlan, type PlanEffect } from './state/plan-impact.ts';
-import { hasMissedDefault } from '../../operator/plan/writes/clear.ts';
-import { decide } from '../../operator/plan/writes/decide.ts';
-import { joinSentences } from '../../text/format.ts';
-import type { OptionalInput, Plan, PlanSettings } from '../../operator/plan/types.ts';
+import { planCluster } from '../../../operator/plan/cluster.ts';
+import { getControlPlaneSize } from '../../../operator/plan/facts/control-plane.ts';
+import { describeQuorumRisk } from '../../../operator/plan/facts/etcd.ts';
+import { assessCluster, type Assessment } from '../../../operator/plan/progress/assess.ts';
+import { describeDecision } from '../../../operator/plan/reports/cluster/describe.ts';
+import { describeUnsupportedPolicy } from '../../../operator/plan/reports/cluster/messages.ts';
+import { evaluateReport } from '../../../operator/plan/reports/kcm/audit-report-verdict.ts';
+import { describeActions } from '../state/cluster-state.ts';
+import { classifyPlan, type PlanEffect } from './plan-impact.ts';
+import { hasMissedDefault } from '../../../operator/plan/writes/clear.ts';
+import { decide } from '../../../operator/plan/writes/decide.ts';
+import { joinSentences } from '../../../text/format.ts';
+import type { OptionalInput, Plan, PlanSettings } from '../../../operator/plan/types.ts';
 import type { ClusterInFleet } from './fleet-state.ts';
-import type { ObservedCluster } from './read/read-fleet.ts';
+import type { ObservedCluster } from '../read/read-fleet.ts';
 import { assumeTurn, forecastSchedule, type Schedule } from './schedule.ts';
-import { findRejectedWrite } from './state/reported-condition.ts';
+import { findRejectedWrite } from '../state/reported-condition.ts';
 
 /** The predicted effect of the current or proposed policies on one cluster, as printed by `-o json`. */
 export interface ClusterImpact {

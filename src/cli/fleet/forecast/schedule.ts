@@ -1,11 +1,11 @@
-import { evaluateWindows } from '../../operator/plan/objects/window/schedule.ts';
-import { evaluateChangeRules } from '../../operator/plan/order/change-rules.ts';
-import { clusterIsBroken } from '../../operator/plan/order/broken.ts';
-import { assessCluster, type Assessment } from '../../operator/plan/progress/assess.ts';
-import { listInherited, listSoakedRevisions } from '../../operator/plan/progress/soak.ts';
-import { withHalts } from './state/halts.ts';
-import { NO_POLICY } from '../../operator/plan/objects/changes.ts';
-import type { FleetState, Observed, PlanSettings } from '../../operator/plan/types.ts';
+import { evaluateWindows } from '../../../operator/plan/objects/window/schedule.ts';
+import { evaluateChangeRules } from '../../../operator/plan/order/change-rules.ts';
+import { clusterIsBroken } from '../../../operator/plan/order/broken.ts';
+import { assessCluster, type Assessment } from '../../../operator/plan/progress/assess.ts';
+import { listInherited, listSoakedRevisions } from '../../../operator/plan/progress/soak.ts';
+import { withHalts } from '../state/halts.ts';
+import { NO_POLICY } from '../../../operator/plan/objects/changes.ts';
+import type { FleetState, Observed, PlanSettings } from '../../../operator/plan/types.ts';
 
 /** What decides when a cluster is updated, as printed by `diff -o json`. */
 export interface Schedule {

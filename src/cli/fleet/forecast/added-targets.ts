@@ -1,9 +1,9 @@
-import { findCapiCluster } from '../../operator/controllers/cluster/find-cluster.ts';
-import { formatList } from '../../text/format.ts';
-import type { Manifests } from '../input/manifests.ts';
-import type { Io } from '../io.ts';
-import { printableLine } from '../output/terminal.ts';
-import type { Fleet } from './read/read-fleet.ts';
+import { findCapiCluster } from '../../../operator/controllers/cluster/find-cluster.ts';
+import { formatList } from '../../../text/format.ts';
+import type { Manifests } from '../../input/manifests.ts';
+import type { Io } from '../../io.ts';
+import { printableLine } from '../../output/terminal.ts';
+import type { Fleet } from '../read/read-fleet.ts';
 
 /**
  * Puts the targets that the files would create into a fleet, and returns the keys of their clusters. A target that exists stays as it is

@@ -1,16 +1,22 @@
 import { isDeepStrictEqual } from 'node:util';
-import { CLUSTER_AUDIT_POLICIES } from '../../api/kinds.ts';
-import type { ClusterStore } from '../../operator/controllers/cluster-store.ts';
-import { listWithCopies } from '../../operator/controllers/policy/copies.ts';
-import { readClusterAuditPolicy, type ClusterAuditPolicy } from '../../operator/plan/objects/audit-policy.ts';
-import { getReferenceField, type ClusterDeployment } from '../../operator/plan/objects/cluster-deployment.ts';
-import type { AcceptedPolicy } from '../../policy/content.ts';
-import { NEWEST_TESTED } from '../../policy/kubernetes-version.ts';
-import type { Input } from '../input/files.ts';
-import type { Manifests } from '../input/manifests.ts';
-import { checkInput, type CheckedPolicy } from '../input/policies.ts';
-import { UsageError } from '../io.ts';
-import type { Fleet } from './read/read-fleet.ts';
+import { CLUSTER_AUDIT_POLICIES } from '../../../api/kinds.ts';
+import type { ClusterStore } from '../../../operator/controllers/cluster-store.ts';
+import { listWithCopies } from '../../../operator/controllers/policy/copies.ts';
+import {
+  readClusterAuditPolicy,
+  type ClusterAuditPolicy,
+} from '../../../operator/plan/objects/audit-policy.ts';
+import {
+  getReferenceField,
+  type ClusterDeployment,
+} from '../../../operator/plan/objects/cluster-deployment.ts';
+import type { AcceptedPolicy } from '../../../policy/content.ts';
+import { NEWEST_TESTED } from '../../../policy/kubernetes-version.ts';
+import type { Input } from '../../input/files.ts';
+import type { Manifests } from '../../input/manifests.ts';
+import { checkInput, type CheckedPolicy } from '../../input/policies.ts';
+import { UsageError } from '../../io.ts';
+import type { Fleet } from '../read/read-fleet.ts';
 
 /** A policy reference and the policy that it resolves to. */
 export interface ResolvedReference {

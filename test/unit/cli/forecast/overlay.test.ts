@@ -1,9 +1,9 @@
-import { LiveObjects } from '../../../src/cli/fleet/live-objects.ts';
-import { listPolicyObjects, applyOverlay } from '../../../src/cli/fleet/overlay.ts';
-import { readManifests } from '../../../src/cli/input/manifests.ts';
-import { ClusterStore } from '../../../src/operator/controllers/cluster-store.ts';
-import { readClusterAuditPolicy } from '../../../src/operator/plan/objects/audit-policy.ts';
-import { readClusterDeployment } from '../../../src/operator/plan/objects/cluster-deployment.ts';
+import { LiveObjects } from '../../../../src/cli/fleet/forecast/live-objects.ts';
+import { listPolicyObjects, applyOverlay } from '../../../../src/cli/fleet/forecast/overlay.ts';
+import { readManifests } from '../../../../src/cli/input/manifests.ts';
+import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
+import { readClusterAuditPolicy } from '../../../../src/operator/plan/objects/audit-policy.ts';
+import { readClusterDeployment } from '../../../../src/operator/plan/objects/cluster-deployment.ts';
 
 test('overlaying a manifest on a live object preserves annotations that the manifest omits, as kubectl apply does', () => {
   const fleet = { cache: new ClusterStore() };

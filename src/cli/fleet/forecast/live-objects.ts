@@ -1,11 +1,11 @@
-import { at, getList, getString, isObject, type JsonObject } from '../../api/json.ts';
-import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../api/kinds.ts';
-import { ANNOTATION_POLICY, FIELD_MANAGER } from '../../api/names.ts';
-import type { KubeClient } from '../../framework/kube/client.ts';
-import { isKubeError } from '../../framework/kube/errors.ts';
-import { listAll } from '../../framework/kube/list-all.ts';
-import { getAnnotation, readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
-import { reviewSettings } from '../../operator/webhook/settings-review.ts';
+import { at, getList, getString, isObject, type JsonObject } from '../../../api/json.ts';
+import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
+import { ANNOTATION_POLICY, FIELD_MANAGER } from '../../../api/names.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { getAnnotation, readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import { reviewSettings } from '../../../operator/webhook/settings-review.ts';
 
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 /** These managers remove what their previous manifest had, even without server-side apply. */

@@ -1,7 +1,7 @@
-import { planCluster } from '../../../src/operator/plan/cluster.ts';
-import { deriveFacts } from '../../../src/operator/plan/facts/facts.ts';
-import { classifyPlan } from '../../../src/cli/fleet/state/plan-impact.ts';
-import type { Observed } from '../../../src/operator/plan/types.ts';
+import { planCluster } from '../../../../src/operator/plan/cluster.ts';
+import { deriveFacts } from '../../../../src/operator/plan/facts/facts.ts';
+import { classifyPlan } from '../../../../src/cli/fleet/forecast/plan-impact.ts';
+import type { Observed } from '../../../../src/operator/plan/types.ts';
 import {
   configMap,
   delivered,
@@ -14,7 +14,7 @@ import {
   ROLLING,
   without,
   metadata,
-} from '../operator/plan/fixtures.ts';
+} from '../../operator/plan/fixtures.ts';
 
 const inPlace = deployedCluster(metadata);
 const leftByKcm = configMap(metadata, {
