@@ -7,7 +7,7 @@ import { describeKcmConflict } from '../../../operator/plan/reports/cluster/prob
 import type { PlanSettings } from '../../../operator/plan/types.ts';
 import { count, formatList } from '../../../text/format.ts';
 import { describeUnenrolled } from '../../fleet/state/enrolment.ts';
-import { recommendDependency, warnAboutDependencies } from '../../fleet/flux-dependency.ts';
+import { recommendDependency, warnAboutDependencies } from '../../fleet/warnings/flux-dependency.ts';
 import { MAX_NAMES } from '../../fleet/names.ts';
 import type { Fleet } from '../../fleet/read/read-fleet.ts';
 import { determineMode, type Mode } from '../../fleet/state/cluster-state.ts';

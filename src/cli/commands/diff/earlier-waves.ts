@@ -5,7 +5,7 @@ import { describeObstacle } from '../../fleet/canary-wave.ts';
 import type { FleetForecast } from '../../fleet/forecast/fleet-state.ts';
 import { forecastImpact } from '../../fleet/forecast/forecast.ts';
 import { listNames } from '../../fleet/names.ts';
-import { getScope } from '../../fleet/wave-warnings.ts';
+import { getScope } from '../../fleet/warnings/wave-warnings.ts';
 
 /** Returns the clusters up to this wave whose rollouts are ordered together with those of `own`. */
 export function listUpToWave(wave: number, own: Observed, { all, settings }: FleetForecast): Observed[] {

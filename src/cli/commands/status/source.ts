@@ -8,7 +8,7 @@ import { CLUSTERS_HINT, isServed, readFleet, requireKind, type Fleet } from '../
 import { createReportSource } from '../../fleet/state/report-source.ts';
 import { selectClusters, selectUnenrolled, type Selection } from '../../fleet/state/selection.ts';
 import type { Session } from '../../fleet/read/session.ts';
-import { listSettingOwners } from '../../fleet/setting-warnings.ts';
+import { listSettingOwners } from '../../fleet/warnings/setting-warnings.ts';
 import type { ItemSource } from '../../fleet/read/follow.ts';
 import { createFleetSource } from '../../fleet/show.ts';
 import { readSettingOwner, type SettingOwner } from '../../input/setting-owners.ts';

@@ -1,7 +1,7 @@
 import type { ClusterState } from '../../fleet/state/cluster-state.ts';
-import { warnAboutDependencies } from '../../fleet/flux-dependency.ts';
+import { warnAboutDependencies } from '../../fleet/warnings/flux-dependency.ts';
 import type { Selection } from '../../fleet/state/selection.ts';
-import { warnAboutSettings } from '../../fleet/setting-warnings.ts';
+import { warnAboutSettings } from '../../fleet/warnings/setting-warnings.ts';
 import { wrap } from '../../output/wrap.ts';
 import type { StatusSource } from './source.ts';
 

@@ -4,7 +4,7 @@ import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import { count, formatTime } from '../../../text/format.ts';
 import { COLUMN_GAP } from '../../output/table.ts';
 import { wrap } from '../../output/wrap.ts';
-import { formatGapWarnings } from '../../fleet/gap-warnings.ts';
+import { formatGapWarnings } from '../../fleet/warnings/gap-warnings.ts';
 import { CLUSTERS_HINT, forEachLimit, readFleet, requireKind } from '../../fleet/read/read-fleet.ts';
 import {
   addOutputOption,

@@ -1,17 +1,17 @@
-import * as kinds from '../../api/kinds.ts';
-import type { KubeClient } from '../../framework/kube/client.ts';
-import { isKubeError } from '../../framework/kube/errors.ts';
-import { listAll } from '../../framework/kube/list-all.ts';
-import { describeIgnoredDelay, isDelay } from '../../operator/webhook/rollout-annotations.ts';
-import { checkSetting, isMisplaced, isRead, type Setting } from '../../operator/webhook/settings.ts';
-import { count, formatList } from '../../text/format.ts';
+import * as kinds from '../../../api/kinds.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
+import { describeIgnoredDelay, isDelay } from '../../../operator/webhook/rollout-annotations.ts';
+import { checkSetting, isMisplaced, isRead, type Setting } from '../../../operator/webhook/settings.ts';
+import { count, formatList } from '../../../text/format.ts';
 import {
   indexClusters,
   isSetForAll,
   matchWorkingSettings,
   readSettingOwner,
   type SettingOwner,
-} from '../input/setting-owners.ts';
+} from '../../input/setting-owners.ts';
 
 const MAX_WARNINGS = 10;
 

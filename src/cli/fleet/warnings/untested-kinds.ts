@@ -1,9 +1,9 @@
-import { ANNOTATION_CANARY_WAVE } from '../../api/names.ts';
-import type { ClusterFacts } from '../../operator/plan/facts/facts.ts';
-import { INVALID_CANARY_WAVE } from '../../operator/plan/objects/audit-policy.ts';
-import { findTesters, toCandidate, type Candidate } from '../../operator/plan/order/testers.ts';
-import { formatKind } from './canary-wave.ts';
-import { listNames } from './names.ts';
+import { ANNOTATION_CANARY_WAVE } from '../../../api/names.ts';
+import type { ClusterFacts } from '../../../operator/plan/facts/facts.ts';
+import { INVALID_CANARY_WAVE } from '../../../operator/plan/objects/audit-policy.ts';
+import { findTesters, toCandidate, type Candidate } from '../../../operator/plan/order/testers.ts';
+import { formatKind } from '../canary-wave.ts';
+import { listNames } from '../names.ts';
 
 export function isInWaves({ controlPlane, deployment, isObserver }: ClusterFacts): boolean {
   return Boolean(deployment.auditPolicy) && !isObserver && !controlPlane.isManaged;

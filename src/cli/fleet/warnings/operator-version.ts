@@ -1,6 +1,6 @@
-import { ANNOTATION_CANARY_WAVE } from '../../api/names.ts';
-import type { OperatorDeployment } from './read/operator-deployment.ts';
-import { findServingOperator } from './read/operator-settings.ts';
+import { ANNOTATION_CANARY_WAVE } from '../../../api/names.ts';
+import type { OperatorDeployment } from '../read/operator-deployment.ts';
+import { findServingOperator } from '../read/operator-settings.ts';
 
 /** The first version that reads the canary wave is 0.12.0. */
 const MIN_MINOR_VERSION = 12;

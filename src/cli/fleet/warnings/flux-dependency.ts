@@ -1,6 +1,6 @@
-import type { DeliveryTarget } from '../../operator/plan/objects/target.ts';
-import { count, formatList } from '../../text/format.ts';
-import { compareByKey } from './state/selection.ts';
+import type { DeliveryTarget } from '../../../operator/plan/objects/target.ts';
+import { count, formatList } from '../../../text/format.ts';
+import { compareByKey } from '../state/selection.ts';
 
 const READY_EXPR = 'has(self.spec.values.audit) && has(self.spec.values.audit.policyRef)';
 const GUIDE = '"Make Flux wait for the policy" in "kubectl audit-policy docs flux"';

@@ -1,5 +1,5 @@
-import { warnAboutSettings } from '../../../src/cli/fleet/setting-warnings.ts';
-import { readSettingOwner } from '../../../src/cli/input/setting-owners.ts';
+import { warnAboutSettings } from '../../../../../src/cli/fleet/warnings/setting-warnings.ts';
+import { readSettingOwner } from '../../../../../src/cli/input/setting-owners.ts';
 
 const WAVE = { 'auditpolicy.dev/wave': '1' };
 const SOAK = { 'auditpolicy.dev/soak': '1h' };

@@ -1,7 +1,10 @@
-import { ANNOTATION_CANARY_WAVE } from '../../api/names.ts';
-import { getReferenceField, type ClusterDeployment } from '../../operator/plan/objects/cluster-deployment.ts';
-import type { PlanSettings } from '../../operator/plan/types.ts';
-import { listNames } from './names.ts';
+import { ANNOTATION_CANARY_WAVE } from '../../../api/names.ts';
+import {
+  getReferenceField,
+  type ClusterDeployment,
+} from '../../../operator/plan/objects/cluster-deployment.ts';
+import type { PlanSettings } from '../../../operator/plan/types.ts';
+import { listNames } from '../names.ts';
 
 export const PROOF_ADVICE = `give the policy the annotation ${ANNOTATION_CANARY_WAVE}, with the last wave of staging`;
 

@@ -1,5 +1,5 @@
-import { readDeployment } from '../../../src/cli/fleet/read/operator-deployment.ts';
-import { warnAboutOperatorVersion } from '../../../src/cli/fleet/operator-version.ts';
+import { readDeployment } from '../../../../../src/cli/fleet/read/operator-deployment.ts';
+import { warnAboutOperatorVersion } from '../../../../../src/cli/fleet/warnings/operator-version.ts';
 
 const DIGEST = `@sha256:${'0'.repeat(64)}`;
 const GUARDED = [{ namespace: 'fleet', canaryWave: -1 }];
