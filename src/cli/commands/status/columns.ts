@@ -1,9 +1,9 @@
 import { formatState } from '../../fleet/state/state-names.ts';
 import { NO_POLICY } from '../../../operator/plan/objects/changes.ts';
 import { getTargetState, type ClusterState } from '../../fleet/state/cluster-state.ts';
-import { describeActivity, formatActivity } from '../../fleet/activity.ts';
-import { formatAgeCell, formatRunningCell } from '../../fleet/cells.ts';
-import { orDash, type Column } from '../../fleet/printer.ts';
+import { describeActivity, formatActivity } from '../../fleet/print/activity.ts';
+import { formatAgeCell, formatRunningCell } from '../../fleet/print/cells.ts';
+import { orDash, type Column } from '../../fleet/print/printer.ts';
 
 /** Returns the columns of `-o wide` and `--no-headers`, which print exactly one line for each cluster. */
 export function listColumns(isWide: boolean, now: () => number): Column<ClusterState>[] {

@@ -17,7 +17,7 @@ import type { Fleet } from '../../fleet/read/read-fleet.ts';
 import { readRunningPolicies, type RunningCluster } from '../../fleet/state/running-policy.ts';
 import { listMissingNames, type Selection } from '../../fleet/state/selection.ts';
 import type { Session } from '../../fleet/read/session.ts';
-import { type ShowOptions } from '../../fleet/show.ts';
+import { type ShowOptions } from '../../fleet/print/show.ts';
 import { readMinimums } from '../../input/minimum.ts';
 import { type Io, UsageError, VERSION } from '../../io.ts';
 import { checkReportPath, writeAtomically } from '../../output/files.ts';

@@ -1,6 +1,6 @@
 import { FIELD_MANAGER } from '../../../api/names.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
-import type { Layout } from '../../fleet/notes.ts';
+import type { Layout } from '../../fleet/print/notes.ts';
 import type { OperatorDeployment } from '../../fleet/read/operator-deployment.ts';
 import {
   DEFAULT_OPERATOR_NAMESPACE,

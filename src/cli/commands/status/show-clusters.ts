@@ -1,17 +1,17 @@
 import { CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
 import { affectsResult, type ClusterState } from '../../fleet/state/cluster-state.ts';
 import { listHalts, type HaltState } from '../../fleet/state/halt-state.ts';
-import type { Layout } from '../../fleet/notes.ts';
+import type { Layout } from '../../fleet/print/notes.ts';
 import {
   formatHeadings,
   formatOverview,
   groupByRevision,
   MAX_LISTED_CLUSTERS,
-} from '../../fleet/overview.ts';
+} from '../../fleet/print/overview.ts';
 import type { Fleet } from '../../fleet/read/read-fleet.ts';
 import { listRollouts } from '../../fleet/state/rollout-state.ts';
 import { listMissingNames } from '../../fleet/state/selection.ts';
-import { show, watchItems, type ShowOptions } from '../../fleet/show.ts';
+import { show, watchItems, type ShowOptions } from '../../fleet/print/show.ts';
 import type { Session } from '../../fleet/read/session.ts';
 import type { Io } from '../../io.ts';
 import { COLUMN_GAP } from '../../output/table.ts';

@@ -10,7 +10,7 @@ import { selectClusters, selectUnenrolled, type Selection } from '../../fleet/st
 import type { Session } from '../../fleet/read/session.ts';
 import { listSettingOwners } from '../../fleet/warnings/setting-warnings.ts';
 import type { ItemSource } from '../../fleet/read/follow.ts';
-import { createFleetSource } from '../../fleet/show.ts';
+import { createFleetSource } from '../../fleet/print/show.ts';
 import { readSettingOwner, type SettingOwner } from '../../input/setting-owners.ts';
 import { UsageError, type Io } from '../../io.ts';
 

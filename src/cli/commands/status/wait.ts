@@ -1,5 +1,5 @@
 import type { HaltState } from '../../fleet/state/halt-state.ts';
-import { isBrokenByDesired } from '../../fleet/heading.ts';
+import { isBrokenByDesired } from '../../fleet/print/heading.ts';
 import type { ClusterState } from '../../fleet/state/cluster-state.ts';
 import { FAILED_STATE } from '../../fleet/state/state-names.ts';
 

@@ -1,12 +1,12 @@
 import type { ClusterState } from '../../fleet/state/cluster-state.ts';
-import { describeActivity, formatActivity } from '../../fleet/activity.ts';
-import { formatRunningCell } from '../../fleet/cells.ts';
+import { describeActivity, formatActivity } from '../../fleet/print/activity.ts';
+import { formatRunningCell } from '../../fleet/print/cells.ts';
 import { createChangeFilter } from '../../fleet/read/follow.ts';
 import type { HaltState } from '../../fleet/state/halt-state.ts';
-import { describeSubject, formatHeading, type Rollout } from '../../fleet/heading.ts';
-import type { Layout } from '../../fleet/notes.ts';
-import { formatOverview, groupByRevision } from '../../fleet/overview.ts';
-import { createWaveTable, toRow } from '../../fleet/wave-table.ts';
+import { describeSubject, formatHeading, type Rollout } from '../../fleet/print/heading.ts';
+import type { Layout } from '../../fleet/print/notes.ts';
+import { formatOverview, groupByRevision } from '../../fleet/print/overview.ts';
+import { createWaveTable, toRow } from '../../fleet/print/wave-table.ts';
 
 /** Leaves room for the two revisions of an update that has not started yet. */
 const WIDEST_ROW = ['', '00000000→00000000'];

@@ -16,7 +16,7 @@ import {
   type ScopeOptions,
   type Session,
 } from '../../fleet/read/session.ts';
-import { orDash, Printer, type View } from '../../fleet/printer.ts';
+import { orDash, Printer, type View } from '../../fleet/print/printer.ts';
 import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../../fleet/state/selection.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { printableLine } from '../../output/terminal.ts';

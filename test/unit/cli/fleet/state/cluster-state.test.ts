@@ -21,7 +21,7 @@ import {
   without,
 } from '../../../operator/plan/fixtures.ts';
 import { halted } from '../../halted.ts';
-import { describeActivity } from '../../../../../src/cli/fleet/activity.ts';
+import { describeActivity } from '../../../../../src/cli/fleet/print/activity.ts';
 import * as r from '../../../operator/plan/progress/fixtures.ts';
 
 const metadata = accepted(policy());

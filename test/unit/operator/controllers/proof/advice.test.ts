@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { formatTrees } from '../../../../../src/cli/commands/status/tree.ts';
 import { listHalts } from '../../../../../src/cli/fleet/state/halt-state.ts';
-import { formatOverview } from '../../../../../src/cli/fleet/overview.ts';
+import { formatOverview } from '../../../../../src/cli/fleet/print/overview.ts';
 import { readFleet } from '../../../../../src/cli/fleet/read/read-fleet.ts';
 import { selectClusters } from '../../../../../src/cli/fleet/state/selection.ts';
 import { buildForecastSettings } from '../../../../../src/cli/fleet/read/session.ts';

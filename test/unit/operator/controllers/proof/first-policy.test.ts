@@ -1,7 +1,7 @@
 // A first policy breaks staging, while production waits for its test.
 import { formatFleetDiff } from '../../../../../src/cli/commands/diff/fleet-output.ts';
 import { listHalts } from '../../../../../src/cli/fleet/state/halt-state.ts';
-import { formatOverview } from '../../../../../src/cli/fleet/overview.ts';
+import { formatOverview } from '../../../../../src/cli/fleet/print/overview.ts';
 import { readFleet } from '../../../../../src/cli/fleet/read/read-fleet.ts';
 import { selectClusters } from '../../../../../src/cli/fleet/state/selection.ts';
 import { buildForecastSettings } from '../../../../../src/cli/fleet/read/session.ts';

@@ -1,15 +1,18 @@
-import { ANNOTATION_CANARY_WAVE } from '../../api/names.ts';
-import { findTesters } from '../../operator/plan/order/testers.ts';
-import { FORCE_RISK, formatChangeNowCommand } from '../../operator/plan/reports/cluster/commands.ts';
-import { CANARY_WAVE_DOWN, suggestWaitOrRepair } from '../../operator/plan/reports/cluster/stall-advice.ts';
-import { FIX_OR_TAKE_BACK } from '../../operator/plan/reports/cluster/way-back.ts';
-import type { Paragraph } from '../output/paragraphs.ts';
+import { ANNOTATION_CANARY_WAVE } from '../../../api/names.ts';
+import { findTesters } from '../../../operator/plan/order/testers.ts';
+import { FORCE_RISK, formatChangeNowCommand } from '../../../operator/plan/reports/cluster/commands.ts';
+import {
+  CANARY_WAVE_DOWN,
+  suggestWaitOrRepair,
+} from '../../../operator/plan/reports/cluster/stall-advice.ts';
+import { FIX_OR_TAKE_BACK } from '../../../operator/plan/reports/cluster/way-back.ts';
+import type { Paragraph } from '../../output/paragraphs.ts';
 import { describeActivity, describeProblem } from './activity.ts';
-import { describeObstacle, formatKind } from './canary-wave.ts';
-import { listNames, MAX_NAMES, qualifyName } from './names.ts';
+import { describeObstacle, formatKind } from '../canary-wave.ts';
+import { listNames, MAX_NAMES, qualifyName } from '../names.ts';
 import { listNotes, type Explanation, type Layout } from './notes.ts';
-import { findRolloutScope } from './read/operator-settings.ts';
-import type { ClusterState } from './state/cluster-state.ts';
+import { findRolloutScope } from '../read/operator-settings.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 
 /**
  * Names what keeps the canary wave from testing a revision, and lists the ways out from the safest to the riskiest. A pause is none of them,

@@ -1,4 +1,4 @@
-import type { ClusterState } from './state/cluster-state.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 
 /** The cell contains no spaces, so that scripts can split the row on whitespace. */
 export function formatRunningCell({ running }: ClusterState): string {

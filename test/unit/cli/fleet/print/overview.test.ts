@@ -1,21 +1,21 @@
-import { listColumns } from '../../../src/cli/commands/status/columns.ts';
-import { WatchView } from '../../../src/cli/commands/status/watch.ts';
-import type { HaltState } from '../../../src/cli/fleet/state/halt-state.ts';
-import type { Layout } from '../../../src/cli/fleet/notes.ts';
-import { formatHeadings, formatOverview } from '../../../src/cli/fleet/overview.ts';
-import { Printer } from '../../../src/cli/fleet/printer.ts';
-import type { Io } from '../../../src/cli/io.ts';
-import { parseTable } from '../../support/cli.ts';
-import type { ClusterState } from '../../../src/cli/fleet/state/cluster-state.ts';
-import { listRollouts } from '../../../src/cli/fleet/state/rollout-state.ts';
-import { planCluster } from '../../../src/operator/plan/cluster.ts';
-import { readObjectMeta } from '../../../src/operator/plan/objects/object-meta.ts';
+import { listColumns } from '../../../../../src/cli/commands/status/columns.ts';
+import { WatchView } from '../../../../../src/cli/commands/status/watch.ts';
+import type { HaltState } from '../../../../../src/cli/fleet/state/halt-state.ts';
+import type { Layout } from '../../../../../src/cli/fleet/print/notes.ts';
+import { formatHeadings, formatOverview } from '../../../../../src/cli/fleet/print/overview.ts';
+import { Printer } from '../../../../../src/cli/fleet/print/printer.ts';
+import type { Io } from '../../../../../src/cli/io.ts';
+import { parseTable } from '../../../../support/cli.ts';
+import type { ClusterState } from '../../../../../src/cli/fleet/state/cluster-state.ts';
+import { listRollouts } from '../../../../../src/cli/fleet/state/rollout-state.ts';
+import { planCluster } from '../../../../../src/operator/plan/cluster.ts';
+import { readObjectMeta } from '../../../../../src/operator/plan/objects/object-meta.ts';
 import {
   formatChangeNowCommand,
   formatResumeCommand,
-} from '../../../src/operator/plan/reports/cluster/commands.ts';
-import { edited, others, settings } from '../operator/plan/fixtures.ts';
-import { cluster, HALT, queued, updating } from './cluster-states.ts';
+} from '../../../../../src/operator/plan/reports/cluster/commands.ts';
+import { edited, others, settings } from '../../../operator/plan/fixtures.ts';
+import { cluster, HALT, queued, updating } from '../../cluster-states.ts';
 
 const NOON = '2026-11-01T12:00:00.000Z';
 const LAYOUT: Layout = { size: 'listed', nowMs: Date.parse(NOON) - 60_000 };

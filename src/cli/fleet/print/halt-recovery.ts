@@ -1,10 +1,10 @@
-import { ANNOTATION_DEFAULT, FLUX_SAFE_FLAG } from '../../api/names.ts';
-import type { Paragraph } from '../output/paragraphs.ts';
-import type { HaltState } from './state/halt-state.ts';
-import { listNames, MAX_NAMES } from './names.ts';
+import { ANNOTATION_DEFAULT, FLUX_SAFE_FLAG } from '../../../api/names.ts';
+import type { Paragraph } from '../../output/paragraphs.ts';
+import type { HaltState } from '../state/halt-state.ts';
+import { listNames, MAX_NAMES } from '../names.ts';
 import type { Layout } from './notes.ts';
-import { getStateTerms, type ClusterState } from './state/cluster-state.ts';
-import { chooseRecovery, listFailed, listUnaudited } from './state/recovery.ts';
+import { getStateTerms, type ClusterState } from '../state/cluster-state.ts';
+import { chooseRecovery, listFailed, listUnaudited } from '../state/recovery.ts';
 
 export const SAVE_LOGS = "Save the broken node's logs first, because a revert can delete it.";
 

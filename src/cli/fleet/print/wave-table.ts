@@ -1,10 +1,10 @@
-import type { ClusterState } from './state/cluster-state.ts';
-import { count } from '../../text/format.ts';
-import { COLUMN_GAP, Table, type Section } from '../output/table.ts';
-import { FLEET_COLUMNS } from '../output/wrap.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { count } from '../../../text/format.ts';
+import { COLUMN_GAP, Table, type Section } from '../../output/table.ts';
+import { FLEET_COLUMNS } from '../../output/wrap.ts';
 import { describeActivity, findUrgentGroup, formatActivity, formatProgress } from './activity.ts';
 import { formatAgeCell, formatRunningCell } from './cells.ts';
-import { formatWave, listNames, qualifyName } from './names.ts';
+import { formatWave, listNames, qualifyName } from '../names.ts';
 import type { Layout } from './notes.ts';
 
 const MAX_FOLDED_WAVES = 5;

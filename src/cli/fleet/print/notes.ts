@@ -1,12 +1,12 @@
-import type { Reason } from '../../api/reasons.ts';
-import type { ReportReason } from '../../api/report-reasons.ts';
-import { getTargetState, type ClusterState } from './state/cluster-state.ts';
-import { FAILED_STATE, formatState } from './state/state-names.ts';
-import { count } from '../../text/format.ts';
-import { type Paragraph, splitMessage } from '../output/paragraphs.ts';
-import type { NamespacedName } from './read/follow.ts';
-import { listNames, MAX_NAMES, qualifyName } from './names.ts';
-import type { OperatorDeployment } from './read/operator-deployment.ts';
+import type { Reason } from '../../../api/reasons.ts';
+import type { ReportReason } from '../../../api/report-reasons.ts';
+import { getTargetState, type ClusterState } from '../state/cluster-state.ts';
+import { FAILED_STATE, formatState } from '../state/state-names.ts';
+import { count } from '../../../text/format.ts';
+import { type Paragraph, splitMessage } from '../../output/paragraphs.ts';
+import type { NamespacedName } from '../read/follow.ts';
+import { listNames, MAX_NAMES, qualifyName } from '../names.ts';
+import type { OperatorDeployment } from '../read/operator-deployment.ts';
 
 export interface Layout {
   /** `folded` summarizes a large fleet, `listed` has a row for each cluster, and `all` also leaves out no message. */

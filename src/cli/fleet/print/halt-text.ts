@@ -1,14 +1,14 @@
-import { isObjectName } from '../../api/names.ts';
-import { NO_POLICY } from '../../operator/plan/objects/changes.ts';
-import { HIDDEN_CLUSTER } from '../../operator/plan/objects/revision.ts';
-import { FORCE_RISK } from '../../operator/plan/reports/cluster/commands.ts';
-import { FIX_OR_TAKE_BACK, REVERT_OR_FIX } from '../../operator/plan/reports/cluster/way-back.ts';
-import { formatTime } from '../../text/format.ts';
-import type { Paragraph } from '../output/paragraphs.ts';
-import type { HaltState } from './state/halt-state.ts';
-import { listNames, qualifyName } from './names.ts';
+import { isObjectName } from '../../../api/names.ts';
+import { NO_POLICY } from '../../../operator/plan/objects/changes.ts';
+import { HIDDEN_CLUSTER } from '../../../operator/plan/objects/revision.ts';
+import { FORCE_RISK } from '../../../operator/plan/reports/cluster/commands.ts';
+import { FIX_OR_TAKE_BACK, REVERT_OR_FIX } from '../../../operator/plan/reports/cluster/way-back.ts';
+import { formatTime } from '../../../text/format.ts';
+import type { Paragraph } from '../../output/paragraphs.ts';
+import type { HaltState } from '../state/halt-state.ts';
+import { listNames, qualifyName } from '../names.ts';
 import type { Layout } from './notes.ts';
-import type { ClusterState } from './state/cluster-state.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 
 export function describeHaltCause({ broke }: HaltState, { isAcrossNamespaces }: Layout): string {
   const cluster =

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { addAssumedVersionOption, type AssumedVersionOption } from '../input/options.ts';
-import type { Io } from '../io.ts';
-import { follow, type ChangeHandler, type ItemSource, type NamespacedName } from './read/follow.ts';
+import { addAssumedVersionOption, type AssumedVersionOption } from '../../input/options.ts';
+import type { Io } from '../../io.ts';
+import { follow, type ChangeHandler, type ItemSource, type NamespacedName } from '../read/follow.ts';
 import { Printer, type View } from './printer.ts';
-import type { Fleet } from './read/read-fleet.ts';
-import { addOutputOption, addScopeOptions, type OutputFormat, type ScopeOptions } from './read/session.ts';
+import type { Fleet } from '../read/read-fleet.ts';
+import { addOutputOption, addScopeOptions, type OutputFormat, type ScopeOptions } from '../read/session.ts';
 
 export interface ShowOptions extends ScopeOptions, AssumedVersionOption {
   output?: OutputFormat;

@@ -1,10 +1,10 @@
-import type { Io } from '../io.ts';
-import { Table } from '../output/table.ts';
-import { printableJson, toJson } from '../output/terminal.ts';
-import { FLEET_COLUMNS, WIDE_COLUMNS } from '../output/wrap.ts';
-import { toYaml } from '../output/yaml.ts';
-import { createChangeFilter, type NamespacedName } from './read/follow.ts';
-import type { OutputFormat } from './read/session.ts';
+import type { Io } from '../../io.ts';
+import { Table } from '../../output/table.ts';
+import { printableJson, toJson } from '../../output/terminal.ts';
+import { FLEET_COLUMNS, WIDE_COLUMNS } from '../../output/wrap.ts';
+import { toYaml } from '../../output/yaml.ts';
+import { createChangeFilter, type NamespacedName } from '../read/follow.ts';
+import type { OutputFormat } from '../read/session.ts';
 
 /** Describes how to print one kind of item. */
 export interface View<T> {

@@ -1,8 +1,8 @@
-import type { ClusterState } from './state/cluster-state.ts';
-import { count } from '../../text/format.ts';
-import { formatParagraphs } from '../output/paragraphs.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { count } from '../../../text/format.ts';
+import { formatParagraphs } from '../../output/paragraphs.ts';
 import { describeActivity, explainQueue, formatProgress, GROUPS } from './activity.ts';
-import type { HaltState } from './state/halt-state.ts';
+import type { HaltState } from '../state/halt-state.ts';
 import { describeUnusedHalt } from './halt-text.ts';
 import {
   describeStatus,
@@ -12,7 +12,7 @@ import {
   isHalted,
   type Rollout,
 } from './heading.ts';
-import { listNames, MAX_NAMES } from './names.ts';
+import { listNames, MAX_NAMES } from '../names.ts';
 import type { Layout } from './notes.ts';
 import { createWaveTable, listWaves, sortByTurn } from './wave-table.ts';
 

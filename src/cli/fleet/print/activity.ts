@@ -1,13 +1,13 @@
-import { inProgress, needsYou, waitsFor, type Display } from '../../api/display.ts';
-import { REASONS } from '../../api/reasons.ts';
-import { REPORT_REASONS } from '../../api/report-reasons.ts';
-import { isOrphaned, type ClusterState } from './state/cluster-state.ts';
-import { formatState } from './state/state-names.ts';
-import { isScheduled } from './state/outlook.ts';
-import type { ReportedWait } from '../../operator/plan/reports/cluster/stored-wait.ts';
-import { isWait, WAITS, type Wait } from '../../operator/plan/waits.ts';
-import { formatNumber, formatTime } from '../../text/format.ts';
-import { CROSS, INFO_MARK, TICK, WAIT_MARK } from '../output/terminal.ts';
+import { inProgress, needsYou, waitsFor, type Display } from '../../../api/display.ts';
+import { REASONS } from '../../../api/reasons.ts';
+import { REPORT_REASONS } from '../../../api/report-reasons.ts';
+import { isOrphaned, type ClusterState } from '../state/cluster-state.ts';
+import { formatState } from '../state/state-names.ts';
+import { isScheduled } from '../state/outlook.ts';
+import type { ReportedWait } from '../../../operator/plan/reports/cluster/stored-wait.ts';
+import { isWait, WAITS, type Wait } from '../../../operator/plan/waits.ts';
+import { formatNumber, formatTime } from '../../../text/format.ts';
+import { CROSS, INFO_MARK, TICK, WAIT_MARK } from '../../output/terminal.ts';
 
 /** The groups of clusters, most urgent first. A cluster without a policy is not done, because it records nothing. */
 export const GROUPS = ['Needs you', 'In progress', 'Waiting', 'Done', 'Not enrolled', 'No policy'] as const;

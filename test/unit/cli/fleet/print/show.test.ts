@@ -1,9 +1,9 @@
-import { type View } from '../../../src/cli/fleet/printer.ts';
-import { show } from '../../../src/cli/fleet/show.ts';
-import type { NamespacedName } from '../../../src/cli/fleet/read/follow.ts';
-import { parseDuration } from '../../../src/cli/input/options.ts';
-import type { Io } from '../../../src/cli/io.ts';
-import { systemClock } from '../../../src/framework/runtime/clock.ts';
+import { type View } from '../../../../../src/cli/fleet/print/printer.ts';
+import { show } from '../../../../../src/cli/fleet/print/show.ts';
+import type { NamespacedName } from '../../../../../src/cli/fleet/read/follow.ts';
+import { parseDuration } from '../../../../../src/cli/input/options.ts';
+import type { Io } from '../../../../../src/cli/io.ts';
+import { systemClock } from '../../../../../src/framework/runtime/clock.ts';
 
 const VIEW: View<NamespacedName> = {
   list: 'things',

@@ -1,10 +1,10 @@
-import { ANNOTATION_PAUSED } from '../../api/names.ts';
-import { findControlPlaneKind } from '../../operator/plan/objects/control-plane-kinds.ts';
-import { formatAnnotateCommand } from '../../operator/plan/reports/cluster/commands.ts';
+import { ANNOTATION_PAUSED } from '../../../api/names.ts';
+import { findControlPlaneKind } from '../../../operator/plan/objects/control-plane-kinds.ts';
+import { formatAnnotateCommand } from '../../../operator/plan/reports/cluster/commands.ts';
 import { describeActivity, describeProblem } from './activity.ts';
-import { listNames, MAX_NAMES } from './names.ts';
+import { listNames, MAX_NAMES } from '../names.ts';
 import { listNotes, type Explanation, type Layout } from './notes.ts';
-import type { ClusterState } from './state/cluster-state.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 
 /** A cluster in one of these states has no reservation of the test of a revision. */
 const SET_ASIDE = ['Paused', 'ChangeHeld', 'DryRun', 'Deleting'];
