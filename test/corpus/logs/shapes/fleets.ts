@@ -52,7 +52,7 @@ function toInsightsFields(cluster: string, line: string): Record<string, string>
 export const FLEET_EXPORTS: readonly FleetExport[] = [
   {
     name: 'VictoriaLogs',
-    source: 'https://docs.victoriametrics.com/victorialogs/querying/',
+    source: 'https://docs.victoriametrics.com/victorialogs/keyconcepts/#data-model',
     write: records((cluster, _msg) => ({
       ...flatten(parse(_msg), 'audit', 'by index'),
       _msg,
@@ -134,7 +134,7 @@ export const FLEET_EXPORTS: readonly FleetExport[] = [
   },
   {
     name: "Fluent Bit, with Docker's pieces",
-    source: `${FLUENT_BIT}/filters/modify`,
+    source: `${FLUENT_BIT}/outputs/file`,
     write: (lines) =>
       jsonLines(
         lines.flatMap(([cluster, line]) =>
@@ -156,7 +156,7 @@ export const FLEET_EXPORTS: readonly FleetExport[] = [
   },
   {
     name: 'Elasticsearch, with parsed fields',
-    source: 'https://www.elastic.co/guide/en/ecs/current/ecs-orchestrator.html',
+    source: 'https://elastic.co/guide/en/ecs/8.7/ecs-orchestrator.html',
     write: records((name, line) => ({
       _source: { kubernetes: { audit: parse(line) }, orchestrator: { cluster: { name } } },
     })),
@@ -171,7 +171,8 @@ export const FLEET_EXPORTS: readonly FleetExport[] = [
   },
   {
     name: 'OpenTelemetry',
-    source: 'https://opentelemetry.io/docs/specs/otel/protocol/file-exporter/',
+    source:
+      'https://github.com/open-telemetry/opentelemetry-collector-contrib/tree/main/exporter/fileexporter',
     write: records((cluster, stringValue) => {
       const record = {
         attributes: keyValues(flatten(parse(stringValue), 'audit', 'by index')),
@@ -207,7 +208,7 @@ export const FLEET_EXPORTS: readonly FleetExport[] = [
   },
   {
     name: 'aws logs get-query-results',
-    source: `${CLOUDWATCH}/CWL_AnalyzeLogData-discoverable-fields.html`,
+    source: `${CLOUDWATCH}/CWL_Insights-Saving-Queries.html`,
     scope: `${ACCOUNT}/`,
     write: (lines) => {
       const results = lines.map((each) =>
@@ -218,7 +219,7 @@ export const FLEET_EXPORTS: readonly FleetExport[] = [
   },
   {
     name: "CloudWatch Logs Insights' CSV",
-    source: `${CLOUDWATCH}/CWL_AnalyzeLogData-discoverable-fields.html`,
+    source: `${CLOUDWATCH}/CWL_Insights-Saving-Queries.html`,
     scope: `${ACCOUNT}/`,
     write: (lines) =>
       csv(
