@@ -17,6 +17,7 @@ import { readShownCommands, toOutputPattern } from '../../support/shown-commands
 const KIND = 'KubeadmControlPlane';
 const SHOWN = readShownCommands('docs/quick-start/injection.md');
 const STEPS = SHOWN.slice(0, SHOWN.findIndex(({ command }) => command.includes('--watch')) + 1);
+const README_STEPS = readShownCommands('README.md').slice(0, STEPS.length);
 const PRODUCTION = Array.from({ length: 11 }, (_, index) => `edge-${index + 1}`);
 
 const program = buildQuickProgram(1000);
@@ -80,11 +81,14 @@ test('six commands update each of twelve clusters once, staging first', async ()
   const [, install = ''] = readSectionCommands('docs/install.md', 'Install the operator');
   expect(await reader.run(install)).toMatchObject({ code: 0 });
   expect(STEPS).toHaveLength(5);
-  for (const { command, output } of STEPS)
-    expect(await paste(command)).toEqual({
+  for (const [index, { command, output }] of STEPS.entries()) {
+    const answer = await paste(command);
+    expect(answer).toEqual({
       code: command.includes('diff') ? 1 : 0,
       out: expect.stringMatching(toOutputPattern(output)) as unknown,
     });
+    expect(answer.out).toMatch(toOutputPattern(README_STEPS[index]?.output ?? ''));
+  }
   expect([updates[0], ...updates.slice(1).sort()]).toEqual(['staging', ...PRODUCTION.toSorted()]);
 }, 600_000);
 

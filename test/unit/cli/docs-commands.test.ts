@@ -37,9 +37,14 @@ describe.each(PAGES)('%s', (page) => {
   );
 });
 
-test('the README starts with the commands that run the demo and the tests', () => {
-  const commands = parseShownCommands(readFileSync('README.md', 'utf8')).map(({ command }) => command);
-  expect(commands.slice(0, 2)).toEqual(['npm ci && npm run demo', 'npm ci && npm test']);
+test("the README's first screen has the quick start's five commands, then the demo and the tests", () => {
+  const listCommands = (text: string) => parseShownCommands(text).map(({ command }) => command);
+  const firstScreen = readFileSync('README.md', 'utf8').split('\n').slice(0, 40).join('\n');
+  expect(listCommands(firstScreen)).toEqual([
+    ...listCommands(readFileSync('docs/quick-start/injection.md', 'utf8')).slice(0, 5),
+    'npm ci && npm run demo',
+    'npm ci && npm test',
+  ]);
 });
 
 test('the docs never run npx audit-policy, because we do not own that package name', () => {
