@@ -22,3 +22,8 @@ export function listNames(
   const more = names.length - max;
   return formatList(more > 0 ? [...names.slice(0, max), `${formatNumber(more)} more`] : names);
 }
+
+export function nameClusters(clusters: readonly { deployment: NamespacedName }[]): string {
+  const deployments = clusters.map(({ deployment }) => deployment);
+  return listNames(deployments, true);
+}

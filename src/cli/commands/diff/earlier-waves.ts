@@ -35,10 +35,3 @@ function findReason(observed: Observed, settings: PlanSettings): string | undefi
   if (outlook === 'observer') return 'not opted in to rollouts';
   return reason ?? (deriveFacts(observed).isInstalled ? undefined : 'not installed');
 }
-
-export function nameClusters(clusters: readonly Observed[]): string {
-  return listNames(
-    clusters.map(({ deployment }) => deployment),
-    true,
-  );
-}

@@ -12,7 +12,7 @@ import {
   isInWaves,
   toEditCandidate,
   warnAboutUntestedKinds,
-} from '../../fleet/warnings/untested-kinds.ts';
+} from '../../fleet/warnings/wave-warnings.ts';
 
 interface Commit {
   /** The clusters before the files were applied to the fleet. */

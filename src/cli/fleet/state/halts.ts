@@ -1,5 +1,6 @@
 import { getDesiredHash } from '../../../operator/plan/facts/deployed-state.ts';
 import { readRolloutRecord } from '../../../operator/plan/facts/record.ts';
+import { omitUndefined } from '../../../operator/plan/objects/object-meta.ts';
 import { OTHER_NAMESPACE, type StoredRevision } from '../../../operator/plan/objects/revision.ts';
 import { findHalt } from '../../../operator/plan/order/summary.ts';
 import type { Observed, RevisionState } from '../../../operator/plan/types.ts';
@@ -14,16 +15,10 @@ export function findRevisionState(hash: string, annotated: readonly StoredRevisi
  * used. The CLI does not know the operator's `--rollout-scope`, but the operator copies every applicable halt into that namespace.
  */
 export function withHalts(observed: Observed): Observed {
-  const { annotatedRevisions } = observed;
-  const desired = getDesiredHash(observed);
-  const recorded = readRolloutRecord(observed)?.hash;
-  const fleet = {
-    clusters: 1,
-    changing: 0,
-    ...(desired === undefined ? {} : { desired: findRevisionState(desired, annotatedRevisions) }),
-    ...(recorded === undefined ? {} : { recorded: findRevisionState(recorded, annotatedRevisions) }),
-  };
-  return { ...observed, fleet };
+  const [desired, recorded] = [getDesiredHash(observed), readRolloutRecord(observed)?.hash].map((hash) =>
+    hash === undefined ? undefined : findRevisionState(hash, observed.annotatedRevisions),
+  );
+  return { ...observed, fleet: { clusters: 1, changing: 0, ...omitUndefined({ desired, recorded }) } };
 }
 
 /**

@@ -4,7 +4,11 @@ import {
   type ClusterDeployment,
 } from '../../../operator/plan/objects/cluster-deployment.ts';
 import type { PlanSettings } from '../../../operator/plan/types.ts';
-import { listNames } from '../names.ts';
+import type { ClusterFacts } from '../../../operator/plan/facts/facts.ts';
+import { INVALID_CANARY_WAVE } from '../../../operator/plan/objects/audit-policy.ts';
+import { findTesters, toCandidate, type Candidate } from '../../../operator/plan/order/testers.ts';
+import { formatKind } from '../canary-wave.ts';
+import { listNames, nameClusters } from '../names.ts';
 
 export const PROOF_ADVICE = `give the policy the annotation ${ANNOTATION_CANARY_WAVE}, with the last wave of staging`;
 
@@ -41,4 +45,41 @@ export function warnAboutMissingPolicies(
   return [...groups].map(
     ([problem, group]) => `Later waves do not wait for ${listNames(group, true)}, because ${problem}`,
   );
+}
+
+export function isInWaves({ controlPlane, deployment, isObserver }: ClusterFacts): boolean {
+  return Boolean(deployment.auditPolicy) && !isObserver && !controlPlane.isManaged;
+}
+
+export function toEditCandidate(facts: ClusterFacts): Candidate {
+  return { ...toCandidate(facts), policyName: facts.policy?.name };
+}
+
+/** Returns the clusters of one rollout scope for which no cluster of the canary wave could test an edit. */
+export function findUntestedClusters(clusters: readonly ClusterFacts[]): ClusterFacts[] {
+  const later = clusters.filter(
+    ({ deployment, isInstalled, policy: { canaryWave = Infinity } = {} }) =>
+      isInstalled && deployment.wave > canaryWave && canaryWave !== INVALID_CANARY_WAVE,
+  );
+  const candidates = clusters.map(toEditCandidate);
+  return groupAlike(later).flatMap((group) => {
+    const [own] = group as [ClusterFacts];
+    const { cause } = findTesters(candidates, toEditCandidate(own), own.policy?.canaryWave ?? Infinity);
+    return cause ? group : [];
+  });
+}
+
+export function warnAboutUntestedKinds(untested: readonly ClusterFacts[], isPartial: boolean): string[] {
+  return groupAlike(untested).map((group) => {
+    const [own] = group as [ClusterFacts];
+    const { canaryWave = Infinity, name = '' } = own.policy ?? {};
+    return `${nameClusters(group)}: every edit of policy "${name}" would stall, because no cluster of this kind (${formatKind(toCandidate(own).kind)}) has that policy in wave ${canaryWave} or lower${isPartial ? ', unless one is in a namespace that was not checked' : ''}. Move a cluster there, or change annotation ${ANNOTATION_CANARY_WAVE}`;
+  });
+}
+
+function groupAlike(clusters: readonly ClusterFacts[]): ClusterFacts[][] {
+  const groups = Map.groupBy(clusters, (each) =>
+    [each.policy?.name, each.desired?.hash, each.policy?.canaryWave, toCandidate(each).kind].join(),
+  );
+  return [...groups.values()];
 }
