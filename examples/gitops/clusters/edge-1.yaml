@@ -27,7 +27,7 @@ spec:
   values:
     version: v1.36.3-k0s.0
     infrastructureRef: # Change: the infrastructure of this cluster.
-      apiVersion: infrastructure.cluster.x-k8s.io/v1beta1
+      apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
       kind: RemoteCluster
       name: edge-1
     audit:
