@@ -125,7 +125,6 @@ jobs:
       packages: write # pushes the image and the charts
       id-token: write # signs them, and authenticates to npm, as this workflow
       attestations: write
-      artifact-metadata: write # records where an attested artifact is
     env:
       CHARTS: ${{ needs.check.outputs.charts }}
       IMAGE: ${{ needs.check.outputs.image }}
@@ -151,6 +150,7 @@ jobs:
         run: |
           package=./files/audit-policy-operator-$VERSION.tgz
           # npm accepts a version only once, so skip a package that was published by hand or by an earlier attempt.
+          # While npm scans a new version, it hides that version, and this step fails.
           if [ "$(npm view "audit-policy-operator@$VERSION" dist.shasum)  -" != "$(sha1sum < "$package")" ]; then npm publish "$package"; fi
       - name: Attest the files
         uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
@@ -167,12 +167,12 @@ jobs:
           skopeo copy --all --preserve-digests oci-archive:image.tar "docker://$IMAGE:$VERSION"
           cosign sign --yes --recursive "$pinned"
           echo "digest=${pinned#*@}" >> "$GITHUB_OUTPUT"
+      # The attestations stay on GitHub. In the registry, they would update the same referrers tag as cosign, which can lose a signature.
       - name: Attest the image
         uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
           subject-name: ${{ env.IMAGE }}
           subject-digest: ${{ steps.image.outputs.digest }}
-          push-to-registry: true
       - name: Push and sign the charts
         id: charts
         run: |
@@ -188,7 +188,6 @@ jobs:
         with:
           subject-name: ${{ env.CHARTS }}/audit-policy-operator
           subject-digest: ${{ steps.charts.outputs.audit-policy-operator }}
-          push-to-registry: true
       - name: Publish the release
         env:
           GH_REPO: ${{ github.repository }}

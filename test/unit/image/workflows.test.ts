@@ -139,6 +139,12 @@ describe('a release', () => {
     expect(job.steps.find(({ run }) => run !== undefined)?.run).toContain('npm publish');
   });
 
+  test("no attestation is pushed to the registry, where it would compete with cosign's signature", () => {
+    const attestations = findSteps(findJob('release.yml', 'publish'), 'actions/attest-build-provenance');
+    expect(attestations).not.toEqual([]);
+    expect(attestations.filter((step) => step.with?.['push-to-registry'])).toEqual([]);
+  });
+
   test('jobs download only the artifacts that they name', () => {
     const downloads = runningJobs.flatMap(({ job }) => findSteps(job, 'actions/download-artifact'));
     expect(downloads).not.toEqual([]);
