@@ -4,7 +4,7 @@
 #   executable  the plugin for this platform, with Node.js built in
 #   image       an OCI archive for amd64 and arm64; needs Docker, and is not built by default
 #   packages    the npm package, the bundle, the page and the SBOM
-#   charts      all charts; needs Helm. The operator's chart pins the image, if FOLDER has one.
+#   charts      all charts, and the operator's values files; needs Helm. The operator's chart pins the image, if FOLDER has one.
 #   index       the release notes, the krew manifest and the checksums of FOLDER/files
 #
 # IMAGE is the repository that the image will be pushed to, and RELEASES is the address of the releases page.
@@ -68,6 +68,8 @@ build_charts() {
   cp -R charts/audit-policy-operator "$chart"
   if [ -f "$out/image.txt" ]; then node tools/release/pin-image.ts "$chart" "$(cat "$out/image.txt")"; fi
   helm lint --strict "$chart"
+  # Helm cannot read a values file inside a packaged chart, so the guide passes its address.
+  cp "$chart"/values-*.yaml "$out/files"
   for file in "$chart/Chart.yaml" charts/cluster-templates/*/Chart.yaml; do
     grep -qxF "version: $version" "$file" || fail "Set the version in $file to $version."
     helm package "${file%/Chart.yaml}" --destination "$out/charts"
@@ -78,7 +80,7 @@ build_index() {
   awk -v version="$version" '/^## / { found = $2 == version; next } found' CHANGELOG.md > "$out/notes.md"
   [ -s "$out/notes.md" ] || fail "Add the section \"## $version\" to CHANGELOG.md."
   node tools/release/krew.ts "$version" "$RELEASES" "$prefix"-*-*.tar.gz > "$out/files/audit-policy.yaml"
-  (cd "$out/files" && sha256sum -- audit-policy* > SHA256SUMS)
+  (cd "$out/files" && sha256sum -- audit-policy* values-* > SHA256SUMS)
 }
 
 fail() {

@@ -98,7 +98,7 @@ afterAll(async () => {
 test('the checksums cover every file, and the notes describe only this version', async () => {
   const checked = (await sh('cd files && sha256sum -c SHA256SUMS')).match(/^\S+(?=: OK)/gm) ?? [];
   expect([...checked, 'SHA256SUMS'].sort()).toEqual(globSync('*', { cwd: join(folder, 'files') }).sort());
-  expect(checked).toHaveLength(6);
+  expect(checked).toHaveLength(10);
   expect(readFileSync(join(folder, 'notes.md'), 'utf8')).not.toMatch(/^## /m);
 });
 
