@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { useCheckoutInCommands } from './checkout-chart.ts';
 
 export interface ShownCommand {
   /** The command without `$` and the comment after it. It may span lines that end in a backslash. */
@@ -7,8 +8,13 @@ export interface ShownCommand {
   output: string;
 }
 
-/** Returns the commands in the `console` blocks of a text. */
+/** Returns the commands in the `console` blocks of a text, with the checkout's chart in place of the published chart. */
 export function parseShownCommands(text: string): ShownCommand[] {
+  return parseVerbatimCommands(useCheckoutInCommands(text));
+}
+
+/** Returns the commands in the `console` blocks of a text, exactly as they are written. */
+export function parseVerbatimCommands(text: string): ShownCommand[] {
   return [...text.matchAll(/^```console\n(.*?)^```/gms)].flatMap(([, block = '']) =>
     [...block.matchAll(/^\$ ((?:.*\\\n)*.*?)(?: +#.*)?\n((?:(?!\$ ).*\n)*)/gm)].map(
       ([, command = '', output = '']) => ({ command, output }),
@@ -42,7 +48,7 @@ export function readShellBlock(page: string, heading: string): string {
   const [, section = ''] = readFileSync(page, 'utf8').split(`# ${heading}\n`);
   const [, block] = /^```sh\n(.*?)^```/ms.exec(section) ?? [];
   if (block === undefined) throw new Error(`${page} has no script under: ${heading}`);
-  return block;
+  return useCheckoutInCommands(block);
 }
 
 /** Returns the first `yaml` block of a page that starts with this text. */

@@ -65,8 +65,14 @@ const apply = (object: Manifest) =>
     fieldValidation: 'Strict',
   });
 
+/** The operator's folder has one file, which is read directly to get the checkout's chart. */
+const build = async (folder: string): Promise<Manifest[]> =>
+  folder === 'operator'
+    ? readDocuments('examples/gitops/operator/operator.yaml')
+    : kustomizeBuild(`examples/gitops/${folder}`);
+
 async function sync(folder: string): Promise<void> {
-  for (const object of await kustomizeBuild(`examples/gitops/${folder}`)) await apply(object);
+  for (const object of await build(folder)) await apply(object);
 }
 
 const readReadyCondition = async (policy: string): Promise<unknown> => {
@@ -125,9 +131,7 @@ test('the first sync of examples/gitops succeeds even if policies and clusters a
 });
 
 test('the charts accept the values of both HelmReleases', async () => {
-  const all = await Promise.all(
-    ['operator', 'clusters'].map((part) => kustomizeBuild(`examples/gitops/${part}`)),
-  );
+  const all = await Promise.all(['operator', 'clusters'].map(build));
   for (const release of all.map((objects) => findOnly(objects, 'HelmRelease'))) {
     const chart = asString(dig(release, 'spec', 'chart', 'spec', 'chart'), 'chart');
     const values = Object.entries(asRecord(dig(release, 'spec', 'values'), 'values')).flatMap(

@@ -73,8 +73,9 @@ const readGeneration = async (): Promise<unknown> =>
 
 /** Runs the section's commands with this values file. Returns the output of `check`. */
 async function install(values: string, user = reader): Promise<string> {
-  const [build = '', installation = '', check = ''] = readSectionCommands(PAGE, 'Install the operator');
-  for (const command of [build, installation]) {
+  const commands = readSectionCommands(PAGE, 'Install the operator');
+  const check = commands.pop() ?? '';
+  for (const command of commands) {
     expect(await user.run(command.replace(INJECTION, values))).toMatchObject({ code: 0 });
     reader.commands.add(command);
   }
@@ -114,7 +115,7 @@ test('the command for injection works without Flux', () =>
 test('the command for a ClusterClass works without Flux, and adding injection keeps the other values', () =>
   withEmptyServer(async (user, admin) => {
     await installClusterApi(admin);
-    await install(CLUSTER_CLASS, user);
+    await install(`${CLUSTER_CLASS} --set image.repository=registry.example.com/operator`, user);
     expect(await user.run(readShellBlock(PAGE, 'Install the operator'))).toMatchObject({ code: 0 });
     expect((await user.run('kubectl audit-policy check')).out).toMatch(
       /ClusterClasses: .*injection: .*registry\.example\.com/s,

@@ -78,7 +78,8 @@ afterAll(async () => {
 });
 
 test('six commands update each of twelve clusters once, staging first', async () => {
-  const [, install = ''] = readSectionCommands('docs/install.md', 'Install the operator');
+  const install =
+    readSectionCommands('docs/install.md').find((each) => each.startsWith('helm install')) ?? 'false';
   expect(await reader.run(install)).toMatchObject({ code: 0 });
   expect(STEPS).toHaveLength(5);
   for (const [index, { command, output }] of STEPS.entries()) {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import type { Api, KubeObject } from '../../support/api.ts';
+import { readExample } from '../../support/checkout-chart.ts';
 import { dig } from '../../support/json.ts';
 import { Repository } from '../gitops/git.ts';
 import { until } from '../gitops/management.ts';
@@ -21,7 +21,7 @@ export class Application {
   constructor(api: Api, dir: string, name: 'application' | 'operator') {
     this.#api = api;
     this.repository = new Repository(join(dir, name));
-    const text = readFileSync(join(REPO_ROOT, `examples/argo-cd/${name}.yaml`), 'utf8');
+    const text = readExample(join(REPO_ROOT, `examples/argo-cd/${name}.yaml`));
     this.example = parse(
       text.replace(/repoURL: \S+/, `repoURL: file://${this.repository.dir}`),
     ) as KubeObject;

@@ -4,8 +4,10 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
+import { EXAMPLE_PASSAGES } from '../../../tools/release/passages.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
+import { readExample } from '../../support/checkout-chart.ts';
 
 /** A Git repository, with the file operations that the scenarios need. */
 export class Repository {
@@ -24,8 +26,13 @@ export class Repository {
     return execFileSync('git', [...author, ...args], { cwd: this.dir, env, encoding: 'utf8' }).trim();
   }
 
+  /** Copies a file or folder. An example that installs the operator gets the checkout's chart. */
   copyFromProject(from: string, to = '.'): void {
     cpSync(join(REPO_ROOT, from), join(this.dir, to), { recursive: true });
+    for (const file of Object.keys(EXAMPLE_PASSAGES)) {
+      const path = relative(from, file);
+      if (!path.startsWith('..')) this.write(join(to, path), readExample(join(REPO_ROOT, file)));
+    }
   }
 
   read(file: string): string {

@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
+import { readExample } from '../../support/checkout-chart.ts';
 import { dig } from '../../support/json.ts';
 
 const CHART = 'charts/audit-policy-operator';
@@ -10,7 +11,7 @@ const PAGES = globSync(['README.md', 'SECURITY.md', '{charts,config,docs,example
 });
 const LINES = PAGES.flatMap((page) => readFileSync(page, 'utf8').replaceAll('\\\n', '').split('\n'));
 const OBJECTS = globSync('examples/**/*.yaml')
-  .map((file) => readFileSync(file, 'utf8'))
+  .map(readExample)
   .filter((text) => text.includes(CHART))
   .flatMap((text) => parseAllDocuments(text).map((document) => document.toJS() as unknown))
   .filter((object) => JSON.stringify(object).includes(CHART));

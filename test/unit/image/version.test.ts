@@ -10,7 +10,10 @@ test('the version in package.json is bumped if and only if the sources have chan
   expect(order).toBe(digestOf('.') === digest ? 0 : 1);
 });
 
-test('docs/install.md uses the image version from package.json', () => {
-  const tags = readFileSync('docs/install.md', 'utf8').matchAll(/audit-policy-operator:(\d\S*)/g);
-  expect([...new Set([...tags].map(([, tag]) => tag))]).toEqual([version]);
+test('docs/install.md uses the newest published version, or the version in package.json before the first release', () => {
+  const [, published] = /^## (\S+) \(\d{4}-\d\d-\d\d\)$/m.exec(readFileSync('CHANGELOG.md', 'utf8')) ?? [];
+  const tags = readFileSync('docs/install.md', 'utf8').matchAll(
+    /(?:audit-policy-operator[:@]|--version |\/v)(\d+\.\d+\.[\w.-]+)/g,
+  );
+  expect([...new Set([...tags].map(([, tag]) => tag))]).toEqual([published ?? version]);
 });
