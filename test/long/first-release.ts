@@ -69,7 +69,7 @@ async function assertReleasedImageRuns(sh: Shell): Promise<void> {
   await eventually(async () => assert.match(await sh('kubectl audit-policy check'), /No check has failed/));
 }
 
-/** Runs every command of the installation guide, and the upgrade guide before the uninstallation. */
+/** Runs every command of the installation guide, and upgrades with a first policy before the uninstallation. */
 async function followGuides(sh: Shell): Promise<void> {
   const [installation = '', removal = ''] = readPage('docs/install.md')
     .replace(/^```sh\n/gm, '```console\n$ ')
@@ -81,6 +81,7 @@ async function followGuides(sh: Shell): Promise<void> {
       await (command.endsWith(' check') ? assertReleasedImageRuns(sh) : sh(command));
   };
   await follow(installation);
+  await sh('kubectl audit-policy generate baseline --name baseline -n default | kubectl apply -f -');
   await follow(readPage('docs/upgrade.md'));
   await assertReleasedImageRuns(sh);
   assert.match(await sh('kubectl audit-policy check'), /injection: its admission policies are installed/);
