@@ -50,11 +50,7 @@ function normalize(text: string): string {
 
 async function expectShownOutput({ command, output }: ShownCommand): Promise<void> {
   const { out } = await reader.run(`source ${script}\n${command}`);
-  // kubectl prints the Events of one second in any order.
-  const parts = command.includes(' describe ')
-    ? output.match(/^[^…\n]+\n/gm)?.map((line) => `…\n${line}…\n`)
-    : undefined;
-  for (const part of parts ?? [output]) expect(normalize(out)).toMatch(toOutputPattern(normalize(part)));
+  expect(normalize(out)).toMatch(toOutputPattern(normalize(output)));
 }
 
 test.each(SECTIONS)('the commands in "$heading" print what the tutorial shows', async ({ text }) => {
