@@ -1,13 +1,14 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
+import { readExample } from '../../support/checkout-chart.ts';
 import { readDependencySnippet } from '../../support/dependency-snippet.ts';
 import { asArray, asString, dig } from '../../support/json.ts';
 
 const ROOT = 'examples/gitops';
 
 const read = (path: string): unknown[] =>
-  parseAllDocuments(readFileSync(path, 'utf8')).map((document) => document.toJS() as unknown);
+  parseAllDocuments(readExample(path)).map((document) => document.toJS() as unknown);
 const findByKind = (kind: string): unknown[] =>
   globSync(`${ROOT}/**/*.yaml`)
     .flatMap(read)
