@@ -61,6 +61,22 @@ export function buildLargeEvents(bytes: number): string[] {
   );
 }
 
+const nest = (depth: number): string => `${'['.repeat(depth)}"]\\""${']'.repeat(depth)}`;
+
+/** Returns events with a request body that kube-apiserver records, but that some parsers reject. Their other texts imitate the event's fields. */
+export function buildUnparsableEvents(padding = ''): string[] {
+  const rest = `"data":"HUSH${padding}","requestReceivedTimestamp":"a","stageTimestamp":"b"`;
+  return [`{"a":1e999,${rest}}`, `{"a":${nest(9999)},${rest}}`, `["a",1e999,{${rest}}]`].map((body, index) =>
+    buildEvent(`unparsable-${index}`, {
+      user: { username: 'alice', extra: { a: ['},'], requestObject: ['a'] } },
+      userAgent: '},"requestObject":{',
+      requestObject: 'BODY',
+      responseObject: { data: 'HUSH' },
+      annotations: { 'authorization.k8s.io/decision': 'allow', 'authorization.k8s.io/reason': 'to "alice"}' },
+    }).replace('"BODY"', body),
+  );
+}
+
 /** Asserts that a stored line is the marked and shortened form of a written line. Long texts keep their beginning. */
 export function assertShortened(written: string, stored: string): void {
   const [before, after] = [written, stored].map((line): unknown => JSON.parse(line));

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.ts';
 import { runCollector } from '../collectors/ask.ts';
 import { compareFilter } from './filter/compare.ts';
+import { assertFiltersUnparsable } from './filter/unparsable.ts';
 
 /**
  * Compares the filter for Fluent Bit, run by LuaJIT, with our own evaluation, and fuzzes its reader of JSON.
@@ -38,6 +39,7 @@ async function fuzz(): Promise<number> {
   return different;
 }
 
+await assertFiltersUnparsable('fluent-bit');
 process.exitCode = Number(
   (await fuzz()) + (await compareFilter('fluent-bit', Number(process.argv[2] ?? 1))) > 0,
 );

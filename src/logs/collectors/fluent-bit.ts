@@ -96,7 +96,7 @@ end
 local function filtered(value)
   local event, layouts = value, {}
   if type(value) == "string" and value:find('"auditID"', 1, true) then
-    local is_read, decoded, after = pcall(decode, value, value:find("%S"), layouts)
+    local is_read, decoded, after = pcall(decode, value, value:find("%S"), layouts, 0)
     event = is_read and not value:find("%S", after) and decoded
   end
   if field(event, "auditID") == nil then return value, false end

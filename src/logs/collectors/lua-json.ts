@@ -30,8 +30,8 @@ local function unescape(text)
 end
 
 -- Returns the value that begins at a position, and the position after it. Numbers, booleans and null are all true.
--- layouts receives the members of each object and list.
-local function decode(text, at, layouts)
+-- layouts receives the members of each object and list. Deeply nested ones are true too, so that a client cannot overflow the stack.
+local function decode(text, at, layouts, depth)
   local first = text:sub(at, at)
   if first == '"' then
     local last = text:find('["\\]', at + 1)
@@ -40,6 +40,18 @@ local function decode(text, at, layouts)
   end
   local close = first == "{" and "}" or first == "[" and "]"
   if not close then return true, text:match("^[%w.+-]+()", at) + 0 end
+  if depth > 20 then
+    local open = 0
+    repeat
+      at = text:find('[][{}"]', at)
+      if text:sub(at, at) == '"' then
+        at = select(2, decode(text, at))
+      else
+        open, at = open + (text:find("^[[{]", at) and 1 or -1), at + 1
+      end
+    until open == 0
+    return true, at
+  end
   local value, members = {}, { open = first, close = close }
   layouts[value] = members
   at = text:find("%S", at + 1)
@@ -51,7 +63,7 @@ local function decode(text, at, layouts)
       at = text:match("^%s*:%s*()", at)
     end
     member.value_start = at
-    member.value, member.after = decode(text, at, layouts)
+    member.value, member.after = decode(text, at, layouts, depth + 1)
     members[#members + 1], value[member.key], at = member, member.value, text:find("%S", member.after)
   end
   return value, at + 1

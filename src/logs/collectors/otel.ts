@@ -17,11 +17,23 @@ const OTTL: Language = {
     quoteWith((code) => String.raw`\U${code.padStart(8, '0')}`, /["\\]/g, text).replaceAll('$', '$$$$'),
 };
 
+/**
+ * A client can send a body that ParseJSON rejects, such as `1e999`, and a long line can be cut. These statements then read the fields before
+ * and after the bodies. The bodies follow a closing brace, unlike a key of the same name in `user.extra`. A cut line has lost its times, so
+ * it gets the time of reading.
+ */
+const PARSE_WITHOUT_BODIES = String.raw`
+merge_maps(log.cache, ExtractPatterns(log.body, "^(?P<head>.*?[}]),\"(?:request|response)Object\":"), "upsert") where log.cache["event"] == nil
+merge_maps(log.cache, ExtractPatterns(log.body, "(?P<tail>,\"requestReceivedTimestamp\":\"[^\"]*\",\"stageTimestamp\":\"[^\"]*\"(?:,\"annotations\":[{](?:\"(?:[^\"\\\\]|\\\\.)*\"[:,]?)*[}])?)[}]\\z"), "upsert") where log.cache["head"] != nil
+set(log.cache["tail"], FormatTime(log.observed_time, ",\"requestReceivedTimestamp\":\"%Y-%m-%dT%H:%M:%S.%fZ\",\"stageTimestamp\":\"%Y-%m-%dT%H:%M:%S.%fZ\"")) where log.cache["head"] != nil and log.cache["tail"] == nil
+set(log.cache["event"], ParseJSON(Concat([log.cache["head"], log.cache["tail"], "}"], ""))) where log.cache["head"] != nil
+set(log.cache["event"]["annotations"]["audit.k8s.io/truncated"], "true") where log.cache["head"] != nil`;
+
 /** OTTL functions fail on a missing field, and the collector skips a statement if its condition fails to evaluate. */
 const PARSE_EVENT = `
 set(log.body, String(log.body)) where IsMap(log.body)
 set(log.cache, {"apiGroup": "", "namespace": "", "subresource": "", "name": "", "groups": [], "omitStages": []})
-set(log.cache["event"], ParseJSON(log.body))
+set(log.cache["event"], ParseJSON(log.body))${PARSE_WITHOUT_BODIES}
 set(log.cache["level"], "no event") where log.cache["event"]["auditID"] == nil
 set(log.cache["verb"], log.cache["event"]["verb"])
 merge_maps(log.cache, log.cache["event"]["user"], "upsert") where log.cache["event"]["user"]["username"] != nil and log.cache["event"]["user"]["username"] != ""

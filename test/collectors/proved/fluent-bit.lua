@@ -64,8 +64,8 @@ local function unescape(text)
 end
 
 -- Returns the value that begins at a position, and the position after it. Numbers, booleans and null are all true.
--- layouts receives the members of each object and list.
-local function decode(text, at, layouts)
+-- layouts receives the members of each object and list. Deeply nested ones are true too, so that a client cannot overflow the stack.
+local function decode(text, at, layouts, depth)
   local first = text:sub(at, at)
   if first == '"' then
     local last = text:find('["\\]', at + 1)
@@ -74,6 +74,18 @@ local function decode(text, at, layouts)
   end
   local close = first == "{" and "}" or first == "[" and "]"
   if not close then return true, text:match("^[%w.+-]+()", at) + 0 end
+  if depth > 20 then
+    local open = 0
+    repeat
+      at = text:find('[][{}"]', at)
+      if text:sub(at, at) == '"' then
+        at = select(2, decode(text, at))
+      else
+        open, at = open + (text:find("^[[{]", at) and 1 or -1), at + 1
+      end
+    until open == 0
+    return true, at
+  end
   local value, members = {}, { open = first, close = close }
   layouts[value] = members
   at = text:find("%S", at + 1)
@@ -85,7 +97,7 @@ local function decode(text, at, layouts)
       at = text:match("^%s*:%s*()", at)
     end
     member.value_start = at
-    member.value, member.after = decode(text, at, layouts)
+    member.value, member.after = decode(text, at, layouts, depth + 1)
     members[#members + 1], value[member.key], at = member, member.value, text:find("%S", member.after)
   end
   return value, at + 1
@@ -168,7 +180,7 @@ end
 local function filtered(value)
   local event, layouts = value, {}
   if type(value) == "string" and value:find('"auditID"', 1, true) then
-    local is_read, decoded, after = pcall(decode, value, value:find("%S"), layouts)
+    local is_read, decoded, after = pcall(decode, value, value:find("%S"), layouts, 0)
     event = is_read and not value:find("%S", after) and decoded
   end
   if field(event, "auditID") == nil then return value, false end
