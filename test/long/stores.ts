@@ -38,7 +38,9 @@ try {
     'shortenEveryField',
     'keepFilter',
     'correctAddress',
+    'noticeWrongPort',
     'runQueries',
+    'followAlikeFiles',
   ] as const) {
     await scenario[step]();
     console.log(`${step}: passed after ${Math.round(process.uptime())} s`);

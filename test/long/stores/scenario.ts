@@ -1,11 +1,17 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
 import { renderCollectorConfig } from '../../../src/logs/collectors/collector-text.ts';
 import { readStoreCommands } from '../../collectors/examples.ts';
-import { buildEvent, buildLargeEvents, TRUNCATED } from '../../collectors/large-events.ts';
+import {
+  buildEvent,
+  buildLargeEvents,
+  buildUnparsableEvents,
+  TRUNCATED,
+} from '../../collectors/large-events.ts';
+import { findFreePorts } from '../../control-plane/ports.ts';
 import { eventually } from '../../support/eventually.ts';
 import { asRecord, dig } from '../../support/json.ts';
 import type { Reader } from '../../support/reader.ts';
@@ -100,10 +106,15 @@ export class Scenario {
     );
   }
 
-  /** Every field is too large in turn, and one line exceeds `max_log_size`. */
+  /** Every field is too large in turn, some large bodies cannot be parsed, and one line exceeds `max_log_size`. */
   async shortenEveryField(): Promise<void> {
     for (const store of this.#stores) {
-      const lines = [...buildLargeEvents(MAX_EVENT_BYTES[store.name]), buildEvent('00-last')];
+      const bytes = MAX_EVENT_BYTES[store.name];
+      const lines = [
+        ...buildLargeEvents(bytes),
+        ...buildUnparsableEvents('a'.repeat(bytes)),
+        buildEvent('00-last'),
+      ];
       const huge = buildEvent('huge', { responseObject: { data: 'a'.repeat(129 * 2 ** 20) } });
       const place = writePlace(store, 'large', [huge, ...lines]);
       const collector = this.#addCollector(store, place);
@@ -180,6 +191,21 @@ export class Scenario {
     });
   }
 
+  /** The guide's other metric shows what waits for a wrong port, which drops nothing. */
+  async noticeWrongPort(): Promise<void> {
+    const [store] = this.#stores as [Store];
+    const [port] = await findFreePorts(1);
+    const collector = this.#addCollector(store, writePlace(store, 'unreachable', [buildEvent('waiting')]));
+    await collector.install({ edit: (command) => command.replace(store.url, `http://127.0.0.1:${port}`) });
+    const read = (before: string) =>
+      readMetric(collector.metricsUrl, new RegExp(`^${readQuoted(before)}\\{`));
+    await eventually(async () => assert.ok((await read('also alert when')) > 0));
+    await sleep(3000);
+    assert.ok((await read('also alert when')) > 0);
+    assert.equal(await read('Alert when'), 0);
+    await collector.stop();
+  }
+
   /** The printed figures and samples agree with the store's content, and one cluster has been silent for 40 minutes. */
   async runQueries(): Promise<void> {
     await this.#forEachStore(async (store) => {
@@ -196,6 +222,28 @@ export class Scenario {
       await assertSample(store, events);
       const repeated = events.length - new Set(events.map(({ line }) => line)).size;
       console.log(`${store.name} has ${events.length} events, of which ${repeated} are duplicates`);
+    });
+  }
+
+  /** A client's Audit-ID gives successive files the same beginning. Each file still arrives. */
+  async followAlikeFiles(): Promise<void> {
+    await this.#forEachStore(async (store) => {
+      const first = buildEvent('a'.repeat(1000));
+      const place = writePlace(store, 'alike', [first]);
+      const log = join(place.root, LOG_FOLDER, 'audit.log');
+      const collector = this.#addCollector(store, place);
+      await collector.install();
+      await assertStored(store, place, [first]);
+      for (const number of [1, 2]) {
+        const lines = [first, buildEvent(`before-${number}`, { userAgent: 'a'.repeat(1000) })];
+        appendFileSync(log, `${lines[1]}\n`);
+        await assertStored(store, place, lines);
+        renameSync(log, log.replace(/\.log$/, `-2026-12-01T10-00-0${number}.000.log`));
+        const after = buildEvent(`after-${number}`);
+        writeFileSync(log, `${first}\n${after}\n`);
+        await assertStored(store, place, [after]);
+        await collector.restart();
+      }
     });
   }
 

@@ -45,6 +45,8 @@ test('otel-file shortens and batches events as the DaemonSet does', () => {
   );
   for (const path of [
     ['receivers', 'file_log', 'max_log_size_behavior'],
+    ['receivers', 'file_log', 'ordering_criteria'],
+    ['receivers', 'file_log', 'on_truncate'],
     ['processors', 'transform/shorten'],
     ['exporters', 'otlp_http', 'sending_queue'],
   ])
