@@ -127,6 +127,9 @@ cleanup.adopt(new ChartNode(api, program, 500), (node) => node.stop());
 const user = await createShell(join(folder, 'user'), { ...ENV, KUBECONFIG: controlPlane.kubeconfig });
 await followGuides(user);
 await renderEveryPath(user);
-cleanup.adopt(await startFlux(controlPlane, api), async (stop) => void (await stop()));
+const stopFlux = await startFlux(controlPlane, api);
+cleanup.defer(async () => {
+  await stopFlux();
+});
 await installWithFlux(user);
 console.log('The release installs without a clone, with Helm and with Flux.');
