@@ -149,6 +149,13 @@ test.each<[string, Member]>([
   }),
 );
 
+test('an injected cluster that is not rebuilt is reported as missing, which fires an alert', () =>
+  Site.start({ fleet: { staging: { ...STAGING, ...INJECTED }, prod: INJECTED } }, async (s) => {
+    const cluster = await destroy(s, 'prod');
+    await s.pass(60);
+    expect(s.model.condition(cluster).reason).toBe('HelmReleaseNotFound');
+  }));
+
 test('a slow start of a rebuilt production cluster halts nothing', () =>
   Site.start({}, async (s) => {
     await rebuild(s, 'prod-1', 'Cluster', { gapMinutes: 60 });
