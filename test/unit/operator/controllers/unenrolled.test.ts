@@ -91,10 +91,10 @@ test.each([
 test('beside KCM, which deploys a cluster for each ClusterDeployment, nobody is told to create one', () => {
   const cache = fill({ clusters: { a: undefined } });
   const advise = () => describeUnenrolled(listUnenrolled(cache)[0]!, cache, {});
-  expect(advise()).toContain('create the ClusterDeployment "a"');
+  expect(advise()).toContain('write the ClusterDeployment "a" with "kubectl audit-policy enrol');
   const spec = { versions: [{ name: MANAGEMENTS.version, served: true }] };
   cache.crds.set(
     readCrd({ metadata: { name: crdName(MANAGEMENTS), resourceVersion: '1' }, spec }, MANAGEMENTS),
   );
-  expect(advise()).not.toContain('create the ClusterDeployment');
+  expect(advise()).not.toMatch(/(create|write) the ClusterDeployment|audit-policy enrol/);
 });
