@@ -43,7 +43,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_PAUSED,
     BOTH,
     '`"true"`',
-    'The operator writes only the condition of the cluster. It repairs nothing, and a cleared reference stays in the values. On a policy, this is for all clusters that reference it.',
+    "The operator writes only the cluster's condition, and its ConfigMap during a deletion. It repairs nothing, and a cleared reference stays in the values. On a policy, this is for all clusters that reference it.",
   ],
   [
     ANNOTATION_CHANGE_NOW,
