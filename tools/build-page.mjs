@@ -53,10 +53,9 @@ const parts = {
   style: `<style>${style}</style>`,
   script: `<script>${script}</script>\n<!--\n${thirdPartyLicenses(metafile, root)}\n-->`,
 };
-const page = readFileSync(join(here, 'page.html'), 'utf8').replace(
-  /<!-- (policy|style|script|version) -->/g,
-  (_, part) => parts[part],
-);
+const page = readFileSync(join(here, 'page.html'), 'utf8')
+  .replace(/^ +/gm, '')
+  .replace(/<!-- (policy|style|script|version) -->/g, (_, part) => parts[part]);
 
 const file = join(resolve(process.argv[2] ?? join(root, 'dist')), 'page.html');
 mkdirSync(join(file, '..'), { recursive: true });
