@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { parse, parseAllDocuments } from 'yaml';
-import { renderChart, set } from '../support/chart.ts';
 import { dig } from '../support/json.ts';
 
 /** Parses a file of examples/collectors. With `root`, its paths in /var and /etc move below that folder. */
@@ -41,14 +40,6 @@ export function readDaemonSetConfig(root = ''): unknown {
       .replace(/\{\{[^}]*store \}\}/, 'https://logs.example/insert/opentelemetry')
       .replaceAll(/\{\{[^}]*maxEventBytes \}\}/g, String(dig(values, 'global', 'maxEventBytes'))),
   );
-}
-
-/** Returns the log path that the admission policy of the rendered chart injects. */
-export async function renderInjectedLogPath(): Promise<string> {
-  const manifests = await renderChart(set({ 'injection.enabled': true }));
-  const [, path] = /'path=(\/[^']+)'/.exec(JSON.stringify(manifests)) ?? [];
-  if (path === undefined) throw new Error('the rendered chart injects no log path');
-  return path;
 }
 
 /** Returns a name that kube-apiserver gives to a log when it rotates the log. */

@@ -3,13 +3,8 @@ import { tmpdir } from 'node:os';
 import { Command } from 'commander';
 import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.ts';
 import { buildOtel } from '../collectors/ask.ts';
-import {
-  COLLECTOR_ENV,
-  readDaemonSetConfig,
-  readExample,
-  readKofReceiver,
-  renderInjectedLogPath,
-} from '../collectors/examples.ts';
+import { COLLECTOR_ENV, readDaemonSetConfig, readExample, readKofReceiver } from '../collectors/examples.ts';
+import { renderInjectedLogPath } from '../collectors/injected-log-path.ts';
 import { assertKofExtractsFields } from '../collectors/kof-fields.ts';
 import { assertSurvivesOutage } from '../collectors/outage.ts';
 import { EVERY_CONDITION } from '../collectors/policy.ts';

@@ -3,12 +3,8 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { posix } from 'node:path';
-import {
-  readExample,
-  readKofReceiver,
-  renderInjectedLogPath,
-  toRotatedPath,
-} from '../../collectors/examples.ts';
+import { readExample, readKofReceiver, toRotatedPath } from '../../collectors/examples.ts';
+import { renderInjectedLogPath } from '../../collectors/injected-log-path.ts';
 import { sharedKubeconfig } from '../../support/api.ts';
 import { type ChartBench, startChartBench } from '../../support/cluster-chart.ts';
 import { asArray, dig } from '../../support/json.ts';
