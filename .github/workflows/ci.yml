@@ -39,7 +39,7 @@ jobs:
       # Builds the real kube-apiserver, etcd and helm that the tests run against.
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false # all jobs would share one key, and the quickest compiles nothing
       - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:

@@ -36,7 +36,7 @@ jobs:
           node-version-file: .nvmrc
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false # a release must pass with empty caches
       - name: The tag is the version of program and chart
         id: version

@@ -11,14 +11,8 @@ export const PLATFORM = `${process.platform}-${process.arch === 'x64' ? 'amd64' 
 
 /**
  * Downloads a file, honouring the proxy environment variables. Rejects if the checksum differs.
- * @param sum a hex SHA-256 or SHA-512; if omitted, any file is accepted
  */
-export async function fetchFile(
-  url: string,
-  path: string,
-  sum?: string,
-  headers: Record<string, string> = {},
-): Promise<void> {
+export async function fetchFile(url: string, path: string, sha512: string): Promise<void> {
   // Imported lazily, because nearly every integration test loads this module but none downloads anything.
   const { EnvHttpProxyAgent, fetch } = await import('undici');
   const dispatcher = new EnvHttpProxyAgent({
@@ -27,10 +21,9 @@ export async function fetchFile(
     bodyTimeout: SILENCE_MS,
   });
   try {
-    const { ok, status, body } = await fetch(url, { dispatcher, headers });
+    const { ok, status, body } = await fetch(url, { dispatcher });
     if (!ok || body === null) throw new Error(`the server answered ${status}`);
-    const algorithm = sum?.length === 128 ? 'sha512' : 'sha256';
-    const hash = createHash(algorithm);
+    const hash = createHash('sha512');
     const hashChunks = async function* (chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
       for await (const chunk of chunks) {
         hash.update(chunk);
@@ -38,8 +31,7 @@ export async function fetchFile(
       }
     };
     await pipeline(body, hashChunks, createWriteStream(path));
-    if (sum !== undefined && hash.digest('hex') !== sum)
-      throw new Error(`the ${algorithm} is not the one in the lock file`);
+    if (hash.digest('hex') !== sha512) throw new Error('the sha512 is not the one in the lock file');
   } finally {
     await dispatcher.destroy();
   }

@@ -1,36 +1,45 @@
-import { startControlPlane } from '../control-plane/start.ts';
+import { dirname } from 'node:path';
+import { ensureBinaries } from '../control-plane/build.ts';
 import { DEFAULT_VERSION } from '../control-plane/paths.ts';
 import { RELEASES } from '../control-plane/releases.ts';
 import { runNode } from './child.ts';
 
 /**
- * Runs the whole delivery against the API servers of the Kubernetes versions that the other tests do not use.
+ * Runs the whole delivery against the API servers of the Kubernetes versions that the other tests do not use. The oldest version that
+ * docs/install.md allows for a management cluster is combined with the oldest Helm and Flux.
  * `node test/long/versions.ts [VERSION...]`; exit status 1 when a test of any of them fails.
  */
 const USUAL_MINOR = DEFAULT_VERSION.replace(/^v|\d+$/g, '');
-const VERSIONS = RELEASES.filter((release) => !release.startsWith(USUAL_MINOR));
-const TESTS = ['delivery/delivery', 'rollouts/edit-during-rollout', 'delivery/repair'].map(
-  (name) => `test/integration/${name}.test.ts`,
-);
+const OLDEST = '1.30.14';
+const VERSIONS = [OLDEST, ...RELEASES.filter((release) => !release.startsWith(USUAL_MINOR))];
+const TESTS = ['delivery/delivery', 'rollouts/edit-during-rollout', 'delivery/repair'];
+const HELM_TESTS = ['charts/install', 'rollouts/flux-end-to-end', 'cli/flux-dependency'];
 /** Injection needs Kubernetes 1.36. If a newer version injected other bytes, upgrading to it would restart every injected cluster. */
-const INJECTION_TEST = 'test/integration/charts/injection.test.ts';
+const INJECTION_TESTS = ['charts/injection'];
+
+const readMinor = (version: string): number => Number(version.split('.')[1]);
 
 async function run(version: string): Promise<boolean> {
-  const controlPlane = await startControlPlane({ version });
-  try {
-    console.log(`-- kube-apiserver ${controlPlane.version}`);
-    const jest = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js'];
-    const env = { AUDIT_POLICY_TEST_KUBECONFIG: controlPlane.kubeconfig, AUDIT_POLICY_TEST_VERSION: version };
-    const tests = Number(version.split('.')[1]) >= 36 ? [...TESTS, INJECTION_TEST] : TESTS;
-    return (
-      (await runNode(
-        [...jest, '--selectProjects', 'integration', '--ci', '--runTestsByPath', ...tests],
-        env,
-      )) === 0
-    );
-  } finally {
-    await controlPlane.stop();
-  }
+  const isOldest = readMinor(version) === readMinor(OLDEST);
+  const env = {
+    // Some tests start their own API server.
+    KUBEBUILDER_ASSETS: dirname((await ensureBinaries({ version })).kubeApiserver),
+    AUDIT_POLICY_TEST_OLDEST: isOldest ? '1' : '',
+  };
+  console.log(`-- kube-apiserver ${version}${isOldest ? ', with the oldest Helm and Flux' : ''}`);
+  const jest = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js'];
+  const tests = [
+    ...TESTS,
+    ...(isOldest ? HELM_TESTS : []),
+    ...(readMinor(version) >= 36 ? INJECTION_TESTS : []),
+  ];
+  const paths = tests.map((name) => `test/integration/${name}.test.ts`);
+  return (
+    (await runNode(
+      [...jest, '--selectProjects', 'integration', '--ci', '--runTestsByPath', ...paths],
+      env,
+    )) === 0
+  );
 }
 
 const versions = process.argv.length > 2 ? process.argv.slice(2) : VERSIONS;

@@ -3,6 +3,7 @@ import type { PlanSettings } from '../../src/operator/plan/types.ts';
 import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane/start.ts';
+import { findOldestCrd, usesOldestTools } from '../tools/oldest.ts';
 import { apiFromKubeconfig, type Api } from './api.ts';
 import { eventually } from './eventually.ts';
 import { serveChart, type ChartServer } from './flux-charts.ts';
@@ -41,6 +42,7 @@ async function startAround(charts: ChartServer, controlPlane: ControlPlane): Pro
   const api = await apiFromKubeconfig(controlPlane.kubeconfig);
   const sources = await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-flux.lock'));
   await Promise.all([installCrds(api), installRbac(api), installCrdFiles(api, sources)]);
+  if (usesOldestTools()) await installCrdFiles(api, [await findOldestCrd()]);
   await installAdmissionPolicy(api);
   const [kubeconfig, first] = await Promise.all([
     writeOperatorKubeconfig(api, join(controlPlane.dir, 'operator')),

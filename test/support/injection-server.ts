@@ -39,9 +39,7 @@ export function buildControlPlane(name: string, kubeadmConfigSpec?: object, meta
 
 /** Starts an API server with the CRDs of Cluster API and Flux, and installs the chart with injection. No controller runs. */
 export async function startInjectionServer(values: Parameters<HelmRelease['install']>[0] = INJECTION_VALUES) {
-  // The long test `versions` sets this variable.
-  const version = process.env.AUDIT_POLICY_TEST_VERSION;
-  const server = await startControlPlane(version ? { version } : {});
+  const server = await startControlPlane();
   const admin = await apiFromKubeconfig(server.kubeconfig);
   for (const lock of ['crds.lock', 'crds-control-planes.lock'])
     await installCrdFiles(admin, await fetchUpstreamCrds(join(REPO_ROOT, 'test', lock)));

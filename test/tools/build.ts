@@ -3,7 +3,7 @@ import { cp, readFile, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fillCache } from '../control-plane/cache.ts';
 import { goBuild, QUICK_BUILD_FLAGS } from '../control-plane/go.ts';
-import { downloadTools } from './download.ts';
+import { ensureOldest, usesOldestTools } from './oldest.ts';
 
 const MODULE = join(import.meta.dirname, 'go');
 const PACKAGES = {
@@ -24,8 +24,8 @@ export interface Tools {
 }
 
 /**
- * Returns the tools, cached outside the repository under a key derived from the platform and sources. Go compiles the tools that cannot be
- * downloaded. Rejects with GoMissingError if Go is needed but not installed.
+ * Returns the tools, which Go compiles once. They are cached outside the repository, under a key derived from the platform and sources.
+ * Rejects with GoMissingError if Go is needed but not installed.
  */
 export async function ensureTools(log: (line: string) => void = toStderr): Promise<Tools> {
   const hash = createHash('sha256');
@@ -35,21 +35,18 @@ export async function ensureTools(log: (line: string) => void = toStderr): Promi
   const target = await fillCache(
     join('bin', key),
     async (dir) => {
-      const ready = process.env.AUDIT_POLICY_OFFLINE === '1' ? [] : await downloadTools(dir, log);
-      const missing = Object.entries(PACKAGES).filter(([name]) => !ready.includes(name));
-      if (missing.length === 0) return;
       const module = join(dir, 'module');
       await cp(MODULE, module, { recursive: true });
-      log(`compiling ${missing.map(([name]) => name).join(', ')}, once: up to 4 minutes on two idle cores`);
+      log(`compiling ${Object.keys(PACKAGES).join(', ')}, once: up to 4 minutes on two idle cores`);
       // Go calls both versions of Helm "helm", so it cannot write them to one folder.
       const output = join(module, 'bin');
-      for (const [name, path] of missing) {
+      for (const [name, path] of Object.entries(PACKAGES)) {
         await goBuild({ packages: [path], module, target: output, flags: QUICK_BUILD_FLAGS, log });
         await rename(join(output, basename(path)), join(dir, name));
       }
       await rm(module, { recursive: true });
     },
-    () => log('waiting for another process that gets helm, helm-controller and kubectl'),
+    () => log('waiting for another process that compiles helm, helm-controller and kubectl'),
   );
   return {
     fluxHealth: join(target, 'flux-health'),
@@ -57,6 +54,10 @@ export async function ensureTools(log: (line: string) => void = toStderr): Promi
     helm3: join(target, 'helm3'),
     helmController: join(target, 'helm-controller'),
     kubectl: join(target, 'kubectl'),
+    ...(usesOldestTools() && {
+      helm3: await ensureOldest('helm', log),
+      helmController: await ensureOldest('helm-controller', log),
+    }),
   };
 }
 

@@ -99,7 +99,7 @@ test('the weekly matrix has every long test that needs no supplied programs, and
   expect(JSON.stringify(job)).not.toContain('--seed');
 });
 
-test('the weekly workflow has a Go version that compiles every module, because its action forbids a toolchain download', () => {
+test('the weekly workflow has a Go version that compiles every module, so that it downloads no second toolchain', () => {
   const [, installed] =
     /"go-version":"1\.(\d+)/.exec(JSON.stringify(findJob('long-tests.yml', 'test'))) ?? [];
   const required = globSync('test/**/go*.mod').map((file) =>
