@@ -44,7 +44,7 @@ async function install(m: Management): Promise<void> {
   project.edit(
     `${chart}/values.yaml`,
     'infrastructureRef: {}',
-    'infrastructureRef: {apiVersion: infrastructure.cluster.x-k8s.io/v1beta1, kind: RemoteCluster, name: any}',
+    'infrastructureRef: {apiVersion: infrastructure.cluster.x-k8s.io/v1beta2, kind: RemoteCluster, name: any}',
   );
   project.write(`${chart}/values.schema.json`, '{}');
   repository.copyFromProject('examples/gitops-kcm');
