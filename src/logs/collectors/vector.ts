@@ -16,6 +16,18 @@ const VRL: Language = {
   quote: (text) => quoteWith((code) => `\\u{${code}}`, /["\\{}]/g, text),
 };
 
+/**
+ * A client can send a body that parse_json rejects, such as `1e999`. These statements then read the fields before and after the bodies. The
+ * bodies follow a closing brace, unlike a key of the same name in `user.extra`.
+ */
+const PARSE_WITHOUT_BODIES = String.raw`
+if event == {} {
+  head = parse_regex(message, r'^(?P<text>.*?[}]),"(?:request|response)Object":').text ?? ""
+  tail = parse_regex(message, r'(?P<text>,"requestReceivedTimestamp":"[^"]*","stageTimestamp":"[^"]*"(?:,"annotations":[{](?:"(?:[^"\\]|\\.)*"[:,]?)*[}])?)[}]\z').text ?? ""
+  event = object(parse_json(head + tail + "}") ?? null) ?? {}
+  event.annotations."audit.k8s.io/truncated" = "true"
+}`;
+
 /** Removes managed fields from objects, lists and tables. Patches are skipped, because kube-apiserver records them verbatim. */
 const OMIT_MANAGED_FIELDS = `
   if decision.omitManagedFields {
@@ -40,7 +52,8 @@ export function renderVectorProgram(policy: AuditPolicy): string {
   const rules = toFilterRules(policy);
   return `# An audit policy as a program for Vector's transform "remap".
 # The message must be the text of one event. Other messages pass unchanged.
-event = object(parse_json(string(get(., ["message"]) ?? null) ?? "") ?? null) ?? {}
+message = string(get(., ["message"]) ?? null) ?? ""
+event = object(parse_json(message) ?? null) ?? {}${PARSE_WITHOUT_BODIES}
 if exists(event.auditID) {
   request = { "apiGroup": "", "namespace": "", "subresource": "", "name": "" }
   request = merge(request, object(event.objectRef) ?? {})

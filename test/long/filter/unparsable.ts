@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { renderCollectorConfig } from '../../../src/logs/collectors/collector-text.ts';
+import { renderCollectorConfig, type Collector } from '../../../src/logs/collectors/collector-text.ts';
 import { runCollector } from '../../collectors/ask.ts';
 import { buildUnparsableEvents, TRUNCATED } from '../../collectors/large-events.ts';
 import { asRecord, dig } from '../../support/json.ts';
 
-/** Asserts that a client cannot bypass the filter with a body that is hard to parse. Vector's filter is known to fail this check. */
-export async function assertFiltersUnparsable(collector: 'otel' | 'fluent-bit'): Promise<void> {
+/** Asserts that a client cannot bypass the filter with a body that is hard to parse. */
+export async function assertFiltersUnparsable(collector: Collector): Promise<void> {
   const lines = buildUnparsableEvents();
   const filter = async (level: string, input = lines) => {
     const text = renderCollectorConfig({ rules: [{ level }] }, collector);
@@ -18,7 +18,7 @@ export async function assertFiltersUnparsable(collector: 'otel' | 'fluent-bit'):
     const expected = asRecord(JSON.parse(lines[index]!), 'event');
     delete expected.requestObject;
     delete expected.responseObject;
-    if (collector === 'otel') asRecord(expected.annotations, 'annotations')[TRUNCATED] = 'true';
+    if (collector !== 'fluent-bit') asRecord(expected.annotations, 'annotations')[TRUNCATED] = 'true';
     assert.doesNotMatch(answer!, /HUSH/);
     assert.deepEqual(JSON.parse(answer!), { ...expected, level: 'Metadata' });
   }
