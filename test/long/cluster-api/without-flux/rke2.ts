@@ -56,4 +56,7 @@ export async function patchRke2Class(p: Platform): Promise<void> {
     assert.equal(dig(controlPlane, 'spec', 'serverConfig', 'cni'), 'calico');
   });
   await p.run('kubectl delete clusterdeployment rke2');
+  // Without its provider, this cluster never starts. It keeps its policy, so `status` fails until the cluster is exempt.
+  assert.match(await p.run('kubectl audit-policy status', 1), /Needs you: no ClusterDeployment/);
+  await p.run('kubectl annotate cluster rke2 auditpolicy.dev/default=false');
 }
