@@ -14,6 +14,8 @@ const OLDEST = '1.30.14';
 const VERSIONS = [OLDEST, ...RELEASES.filter((release) => !release.startsWith(USUAL_MINOR))];
 const TESTS = ['delivery/delivery', 'rollouts/edit-during-rollout', 'delivery/repair'];
 const HELM_TESTS = ['charts/install', 'rollouts/flux-end-to-end', 'cli/flux-dependency'];
+/** Flux 2.7 waits for no custom resource, so it never gives up on a control plane. */
+const WITHOUT_HELM_WAIT = '--testNamePattern=^(?!if Flux gives up during a rollout)';
 /** Injection needs Kubernetes 1.36. If a newer version injected other bytes, upgrading to it would restart every injected cluster. */
 const INJECTION_TESTS = ['charts/injection'];
 
@@ -28,6 +30,7 @@ async function run(version: string): Promise<boolean> {
   };
   console.log(`-- kube-apiserver ${version}${isOldest ? ', with the oldest Helm and Flux' : ''}`);
   const jest = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js'];
+  if (isOldest) jest.push(WITHOUT_HELM_WAIT);
   const tests = [
     ...TESTS,
     ...(isOldest ? HELM_TESTS : []),

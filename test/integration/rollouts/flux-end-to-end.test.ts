@@ -30,6 +30,7 @@ import { readRolledOut, type RolledOut } from '../../support/rolled-out.ts';
 import { runHelm } from '../../support/run-helm.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { ensureTools } from '../../tools/build.ts';
+import { usesOldestTools } from '../../tools/oldest.ts';
 
 const METADATA = 'da099788';
 const REQUEST = '61d03756';
@@ -336,7 +337,9 @@ describe('an upgrade that the API server rejects', () => {
     await installCluster('parked', { refusedHash: REQUEST }, { upgrade: { remediation } });
     await waitForFailure('parked', '(Flux has rolled it back). Flux says: Stalled (RetriesExceeded)');
     await change('parked', { suspend: true });
-    expect(await s.waitFor('parked', 'False', 'RolloutFailed', 'is suspended')).toContain('rolled it back');
+    // Flux 2.7 leaves Ready at Unknown when it reconciles a stalled release, so the operator cannot rule out a new attempt.
+    const cause = usesOldestTools() ? 'it has not reached all nodes' : 'rolled it back';
+    expect(await s.waitFor('parked', 'False', 'RolloutFailed', 'is suspended')).toContain(cause);
   });
 });
 
@@ -409,7 +412,8 @@ describe('a HelmRelease that another Helm release manages', () => {
       expect(await eventuallyRolled(waitForRejection)).toContain('Chart "strict@1.0.0"');
       await eventuallyRolled(async () => {
         expect(await s.hash('strict')).toBeUndefined();
-        expect(await readRollout('strict')).toMatchObject({ settled: true });
+        // Flux 2.7 keeps reporting the failure until its next upgrade, although the values are those of the release again.
+        expect(await readRollout('strict')).toMatchObject({ settled: !usesOldestTools() });
       });
       // Later upgrades succeed, and the operator does not write the values again.
       const writes = s.operator.writes.length;
