@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { Api } from './api.ts';
 import { manifestPath, renderChart, set } from './chart.ts';
 import { eventually } from './eventually.ts';
@@ -17,10 +18,8 @@ export async function installKcmRollouts(api: Api): Promise<void> {
   for (const object of await renderChart(args))
     await api.apply(manifestPath(object), object, { fieldManager: 'helm', force: true });
   const probe = deploymentManifest('probe', {}, { 'auditpolicy.dev/policy': 'p' });
-  await eventually(async () =>
-    expect(await api.create(clusterDeployments('default'), probe, { dryRun: true })).toHaveProperty(
-      'spec.auditPolicy',
-      'p',
-    ),
-  );
+  await eventually(async () => {
+    const { spec } = await api.create(clusterDeployments('default'), probe, { dryRun: true });
+    assert.equal(spec?.auditPolicy, 'p');
+  });
 }
