@@ -5,7 +5,7 @@ import { ensureBinaries } from './control-plane/build.ts';
 import { fetchUpstreamCrds } from './control-plane/crds.ts';
 import { REPO_ROOT } from './control-plane/paths.ts';
 import { renderSchemas } from './crds/upstream/generate.ts';
-import { ensureReleasedBundles } from './fixtures/released/programs.ts';
+import { ensureReleasedBundle } from './fixtures/released/last-release.ts';
 import { ensureChromium } from './support/chromium.ts';
 import { ensureTools } from './tools/build.ts';
 import { listMissingTools } from './tools/missing.ts';
@@ -43,7 +43,7 @@ export async function prepareIntegration(): Promise<void> {
   await ensurePromtool(log);
   await ensureBinaries({ log });
   await ensureTools(log);
-  await ensureReleasedBundles(log);
+  await ensureReleasedBundle(log);
 }
 
 /** Runs a step, and logs its name if it takes long enough to be noticed. */

@@ -3,7 +3,6 @@ import { GUARD_ERROR } from '../../src/operator/plan/objects/cluster-target.ts';
 import {
   buildClusterStatus,
   controlPlaneStatus,
-  buildHostedClusterStatus,
   listMachines,
   buildStatefulSet,
 } from '../support/provider/objects.ts';
@@ -117,9 +116,6 @@ export function buildProviderObject(
     const set = buildStatefulSet(plane);
     return shown({ ...set, metadata: { ...set.metadata, managedFields: listWrites('accepted') } });
   }
-  // Only operators before 0.3.0 read k0smotron's Cluster.
-  if (plural === 'clusters')
-    return shown({ spec: { replicas: plane.replicas }, status: buildHostedClusterStatus(plane) });
   const { generation, spec } = plane.desired;
   const annotations = plane.pause === 'control-plane-annotation' ? PAUSED : {};
   return shown({

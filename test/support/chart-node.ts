@@ -32,7 +32,7 @@ interface Manager {
  * so that `helm install --wait` finishes as it would in a real cluster. One process represents all replicas.
  */
 export class ChartNode {
-  /** The programs of earlier releases, by image tag. Any other image runs the current program. */
+  /** Released programs, by image tag. Any other image runs the current program. */
   readonly releases = new Map<string, BuiltProgram>();
   readonly #api: Api;
   readonly #program: BuiltProgram;

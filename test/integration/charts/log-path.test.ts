@@ -1,30 +1,24 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
-import { readTrees } from '../../fixtures/released/programs.ts';
 import { sharedKubeconfig } from '../../support/api.ts';
-import { renderChart } from '../../support/chart.ts';
+import { type Manifest, renderChart } from '../../support/chart.ts';
 import { type ChartBench, startChartBench } from '../../support/cluster-chart.ts';
+import { readDocuments } from '../../support/read-documents.ts';
 
 const CHARTS = 'charts/cluster-templates';
 const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n  - level: Metadata\n';
 const INFRASTRUCTURE = { apiVersion: 'infrastructure.cluster.x-k8s.io/v1beta2', kind: 'Infra', name: 'i' };
 
+/** The objects that the charts of 0.7.0 rendered, which accepted every path. */
+const RUNNING = (await readDocuments(
+  join(REPO_ROOT, 'test/fixtures/cluster-templates/0.7.0-log-paths.yaml'),
+)) as unknown as { chart: string; logPath: string; objects: Manifest[] }[];
+
 let bench: ChartBench;
-/** A folder with the charts of 0.7.0, which accepted every path. */
-let released: string;
 beforeAll(async () => {
   bench = await startChartBench(sharedKubeconfig());
-  released = mkdtempSync(join(tmpdir(), 'audit-policy-charts-'));
-  const input = execFileSync('git', ['archive', readTrees()['0.7.0']!, CHARTS], { cwd: REPO_ROOT });
-  execFileSync('tar', ['-x', '-C', released], { input });
 });
-afterAll(() => {
-  bench.stop();
-  rmSync(released, { recursive: true });
-});
+afterAll(() => bench.stop());
 
 const buildValues = async (chart: string, name: string, logPath: string, policy = POLICY) => ({
   infrastructureRef: INFRASTRUCTURE,
@@ -68,36 +62,35 @@ test.each(['k0s', 'kubeadm', 'rke2'])('the %s chart accepts the path that it rec
   expect(await renderNew(chart, String(path))).toContain(path);
 });
 
-describe.each([
-  ['k0s', '/var/log/audit.log'],
-  ['kubeadm', '/dev/stdout'],
-  ['rke2', '/etc/logs/audit.log'],
-])('a %s cluster that already logs to %s', (chart, path) => {
-  async function deploy(logPath: string, policy = POLICY, root = REPO_ROOT): Promise<unknown> {
-    const values = await buildValues(chart, chart, logPath, policy);
-    const objects = await bench.apply(await bench.render(join(root, CHARTS, chart), chart, values));
-    return objects.map(({ spec }) => spec);
-  }
-  let before: unknown;
-  beforeEach(async () => {
-    before = await deploy(path, POLICY, released);
-  });
+describe.each(RUNNING)(
+  'a $chart cluster that already logs to $logPath',
+  ({ chart, logPath: path, objects }) => {
+    const apply = async (manifests: Manifest[]) => (await bench.apply(manifests)).map(({ spec }) => spec);
+    async function deploy(logPath: string, policy = POLICY): Promise<unknown> {
+      const values = await buildValues(chart, chart, logPath, policy);
+      return apply(await bench.render(join(REPO_ROOT, CHARTS, chart), chart, values));
+    }
+    let before: unknown;
+    beforeEach(async () => {
+      before = await apply(objects);
+    });
 
-  test('a chart upgrade changes no spec, and policy edits still arrive', async () => {
-    expect(await deploy(path)).toEqual(before);
-    expect(JSON.stringify(await deploy(path, POLICY.replace('Metadata', 'None')))).toContain('level: None');
-  });
+    test('a chart upgrade changes no spec, and policy edits still arrive', async () => {
+      expect(await deploy(path)).toEqual(before);
+      expect(JSON.stringify(await deploy(path, POLICY.replace('Metadata', 'None')))).toContain('level: None');
+    });
 
-  test('the path can return after the cluster had no policy and another path', async () => {
-    await deploy(path, '');
-    await deploy('-');
-    expect(await deploy(path)).toEqual(before);
-  });
+    test('the path can return after the cluster had no policy and another path', async () => {
+      await deploy(path, '');
+      await deploy('-');
+      expect(await deploy(path)).toEqual(before);
+    });
 
-  test('another harmful path is rejected', async () => {
-    await expect(deploy(path.slice(0, -1))).rejects.toThrow('audit.logPath: ');
-  });
-});
+    test('another harmful path is rejected', async () => {
+      await expect(deploy(path.slice(0, -1))).rejects.toThrow('audit.logPath: ');
+    });
+  },
+);
 
 test('without a server, the chart accepts a path that the cluster may already have', async () => {
   const values = JSON.stringify(await buildValues('k0s', 'offline', '/var/log/audit.log'));

@@ -12,7 +12,6 @@ test.each([{}, { hasClass: true }, { hasKcm: true }])(
     Scenario.play({ a: { traits: { kind: 'rke2', ...traits } } }, async (s) => {
       const cluster = s.cluster('a');
       await breakCluster(s);
-      // This is how plugin 0.7.0 finds the step for a tenant.
       const [step] =
         /Keep Machine "[\w.-]+"\. [^."]+"status" then shows\./.exec(s.condition('a').message) ?? [];
       expect(step).toContain(`"${String(cluster.deadNode?.name)}"`);

@@ -1,13 +1,12 @@
 import { readFileSync } from 'node:fs';
-import { digestOf, readDigests } from '../../fixtures/released/record.ts';
-import { compareReleases } from '../../support/release-order.ts';
+import { LAST_RELEASE } from '../../fixtures/released/last-release.ts';
+import { digestSources } from '../../fixtures/released/record.ts';
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
 
 test('the version in package.json is bumped if and only if the sources have changed since the last release', () => {
-  const [released = '', digest] = Object.entries(readDigests()).at(-1) ?? [];
-  const order = compareReleases(version, released);
-  expect(order).toBe(digestOf('.') === digest ? 0 : 1);
+  const order = version.localeCompare(LAST_RELEASE.version, 'en', { numeric: true });
+  expect(order).toBe(digestSources() === LAST_RELEASE.digest ? 0 : 1);
 });
 
 test('docs/install.md uses the newest published version, or the version in package.json before the first release', () => {

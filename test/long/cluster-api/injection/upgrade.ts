@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { REPO_ROOT } from '../../../control-plane/paths.ts';
-import { listTestedReleases, readTrees } from '../../../fixtures/released/programs.ts';
+import { LAST_RELEASE } from '../../../fixtures/released/last-release.ts';
 import { unpackReleasedProgram } from '../../../support/operator-process.ts';
 import { readSectionCommands } from '../../../support/reader.ts';
 import { QUIET_MS } from '../until.ts';
@@ -18,13 +18,13 @@ import { startInjectedFleet } from './rollout.ts';
 
 /** The last release's chart and operator inject a policy. Neither the upgrade nor any owner's next write may replace a Machine. */
 export async function testInjectedUpgrade(p: Platform): Promise<void> {
-  const [version = ''] = listTestedReleases().slice(-1);
+  const { tree, version } = LAST_RELEASE;
   using cleanup = new DisposableStack();
   p.node.releases.set(
     version,
-    cleanup.adopt(unpackReleasedProgram(version), (program) => program.remove()),
+    cleanup.adopt(unpackReleasedProgram(), (program) => program.remove()),
   );
-  await p.run(`git -C ${REPO_ROOT} archive --prefix=released/ ${readTrees()[version] ?? ''} charts | tar -x`);
+  await p.run(`git -C ${REPO_ROOT} archive --prefix=released/ ${tree} charts | tar -x`);
   await startInjectedFleet(p, INJECTION, './released/charts/audit-policy-operator');
   const readState = async () => [await listMachineNames(p), await readConfigs(p)];
   const [before, released] = [await readState(), p.node.operator];
