@@ -27,7 +27,8 @@ const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?=(?:\.\d+)?Z)/g;
 export async function takeSnapshot(api: Api, namespace: string): Promise<Snapshot> {
   const objects: Snapshot['objects'] = {};
   for (const path of COLLECTIONS) {
-    if ((await api.find(path(namespace))) === undefined) continue;
+    // The API server rejects the first requests for a new kind.
+    if ((await eventually(() => api.find(path(namespace)))) === undefined) continue;
     for (const object of await api.list(path(namespace)))
       objects[path(namespace, object.metadata.name)] = object;
   }
