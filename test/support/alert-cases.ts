@@ -36,6 +36,7 @@ const WAIT = 'audit_policy_longest_wait_seconds{}';
 const AWAITING = 'audit_policy_clusters_awaiting_canary{}';
 const RECORDS_NOTHING =
   'audit_policy_cluster_problem{problem="records-nothing",cluster_namespace="fleet",cluster_name="a"}';
+export const UNAUDITED = RECORDS_NOTHING.replace('records-nothing', 'unaudited');
 const STUCK = RECORDS_NOTHING.replace('records-nothing', 'stuck');
 const STARTED = 'process_start_time_seconds{}';
 const MINIMUM = 'audit_policy_minimum_problems{}';
@@ -322,19 +323,15 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
   },
   AuditPolicyNotConsumed: {
     fires: [
-      { when: 'a chart ignores the policy', series: { [clusters('NotConsumed')]: '1x20' }, minutes: 3 },
-      ...['NotConsumed', 'NothingRecorded'].map((state) => ({
-        when: `a cluster becomes ${state} after its rollout`,
-        series: { [clusters('Succeeded')]: '5x29 4x10', [clusters(state)]: '0x29 1x10' },
+      {
+        when: 'a cluster stops auditing after its rollout',
+        series: { [UNAUDITED]: '_x29 1x10' },
         minutes: 32,
-      })),
+        labels: { cluster_namespace: 'fleet', cluster_name: 'a' },
+      },
     ],
     isSilent: [
-      {
-        when: 'Cluster API applies a new policy late',
-        series: { [clusters('NotConsumed')]: '0x5 1x1 0x30' },
-        minutes: 30,
-      },
+      { when: 'Cluster API applies a new policy late', series: { [UNAUDITED]: '_x5 1x1 stale' }, minutes: 30 },
     ],
   },
   AuditPolicyRecordsNothing: {

@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CLUSTER_STATES } from '../../../src/operator/controllers/cluster-states.ts';
+import { isLossReason } from '../../../src/operator/plan/facts/last-report.ts';
 import {
   ALERT_CASES,
   ALERTED_STATES,
@@ -11,6 +12,7 @@ import {
   HEALTHY,
   type Series,
   SILENT_STATES,
+  UNAUDITED,
 } from '../../support/alert-cases.ts';
 import { NAMESPACE, findOnly, RELEASE, set, renderChart } from '../../support/chart.ts';
 import { asArray, dig } from '../../support/json.ts';
@@ -192,7 +194,8 @@ describe('cluster states', () => {
   });
 
   test.each(alerted)('state $state raises $alertname', async ({ state, alertname, minutes }) => {
-    const series = { [clusters(state)]: '1x200' };
+    // The operator also exports a problem for each cluster in these states.
+    const series = { [clusters(state)]: '1x200', ...(isLossReason(state) && { [UNAUDITED]: '1x200' }) };
     const firing = 'count by (alertname) (ALERTS{alertstate="firing"})';
     const interval = minutes % 5 === 0 ? '5m' : '1m';
     expect(await runPromtool({ series, minutes }, firing, [{ alertname }], interval)).toBe('SUCCESS');
