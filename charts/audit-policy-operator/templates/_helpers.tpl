@@ -105,7 +105,7 @@ operator.
 {{- define "audit-policy-operator.isChecked" -}}
 {{- $served := .Capabilities.APIVersions }}
 {{- $hasClusters := or .Values.crds.standaloneClusterDeployment ($served.Has "k0rdent.mirantis.com/v1beta1/ClusterDeployment") }}
-{{- $hasTargets := or (.Values.clusterClass).enabled (.Values.injection).enabled ($served.Has "helm.toolkit.fluxcd.io/v2/HelmRelease") }}
+{{- $hasTargets := or .Values.clusterClass.enabled .Values.injection.enabled ($served.Has "helm.toolkit.fluxcd.io/v2/HelmRelease") }}
 {{- $isAtWork := and (not .Values.manager.dryRun) (gt (int .Values.replicaCount) 0) .Values.leaderElection.enabled }}
 {{- if and .Values.check.enabled .Values.rbac.create $isAtWork $hasClusters $hasTargets -}}
 true
@@ -114,5 +114,5 @@ true
 
 {{- /* "true" if a webhook fills in spec.auditPolicy, because the API server has no mutating admission policies. */}}
 {{- define "audit-policy-operator.hasMutatingWebhook" -}}
-{{- if and (.Values.kcmRollouts).enabled (semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version) }}true{{ end }}
+{{- if and .Values.kcmRollouts.enabled (semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version) }}true{{ end }}
 {{- end }}

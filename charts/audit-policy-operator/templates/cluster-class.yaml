@@ -1,4 +1,4 @@
-{{- if (.Values.clusterClass).enabled }}
+{{- if .Values.clusterClass.enabled }}
 {{- $operator := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "audit-policy-operator.serviceAccountName" .) }}
 # The operator, and a thief of its token, may change only two annotations, and only on Clusters that have opted in.
 apiVersion: admissionregistration.k8s.io/v1

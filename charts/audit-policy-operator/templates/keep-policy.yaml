@@ -73,7 +73,7 @@ kind: ValidatingAdmissionPolicyBinding
 spec:
   policyName: {{ $fullname }}-keep-policy
   validationActions: [Deny]
-{{- else if (.Values.kcmRollouts).enabled }}
+{{- else if .Values.kcmRollouts.enabled }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
