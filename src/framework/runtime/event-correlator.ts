@@ -1,5 +1,5 @@
+import { LRUCache } from 'lru-cache';
 import type { Clock } from './clock.ts';
-import { LruMap } from './lru-map.ts';
 import { TokenBucket } from './token-bucket.ts';
 
 export interface InvolvedObject {
@@ -76,10 +76,10 @@ const COMBINED_PREFIX = '(combined from similar events): ';
  */
 export class EventCorrelator {
   readonly #clock: Clock;
-  readonly #similar = new LruMap<string, { readonly messages: Set<string>; lastAt: number }>(
-    MAX_TRACKED_EVENTS,
-  );
-  readonly #buckets = new LruMap<string, TokenBucket>(MAX_TRACKED_EVENTS);
+  readonly #similar = new LRUCache<string, { readonly messages: Set<string>; lastAt: number }>({
+    max: MAX_TRACKED_EVENTS,
+  });
+  readonly #buckets = new LRUCache<string, TokenBucket>({ max: MAX_TRACKED_EVENTS });
 
   constructor(clock: Clock) {
     this.#clock = clock;

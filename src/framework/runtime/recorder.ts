@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { Clock, Random } from './clock.ts';
 import {
   type CoreEvent,
@@ -7,7 +8,6 @@ import {
   type EventType,
   type EventContent,
 } from './event-correlator.ts';
-import { LruMap } from './lru-map.ts';
 import { inspectError } from './list-watch-errors.ts';
 
 export type { EventWriter, EventType } from './event-correlator.ts';
@@ -81,7 +81,7 @@ export class EventRecorder {
   readonly #options: EventRecorderOptions;
   readonly #correlator: EventCorrelator;
   readonly #pending = new Map<string, PendingEvent>();
-  readonly #sent = new LruMap<string, SentEvent>(MAX_TRACKED_EVENTS);
+  readonly #sent = new LRUCache<string, SentEvent>({ max: MAX_TRACKED_EVENTS });
   #wake: (() => void) | undefined;
   #serial = 0;
   #dropped = 0;

@@ -1,4 +1,3 @@
-import { LruMap } from '../../../../src/framework/runtime/lru-map.ts';
 import {
   readAnnotation,
   readIdentity,
@@ -78,17 +77,6 @@ test('readRetryPolicy ignores invalid retry settings', () => {
     retry: 'terminal',
     retryAfterMs: 0,
   });
-});
-
-test('LruMap evicts the least recently used entry', () => {
-  const map = new LruMap<string, number>(2);
-  map.set('a', 1);
-  map.set('b', 2);
-  expect(map.get('a')).toBe(1);
-  map.set('c', 3);
-  expect([map.get('a'), map.get('b'), map.get('c'), map.size]).toEqual([1, undefined, 3, 2]);
-  map.delete('a');
-  expect(map.size).toBe(1);
 });
 
 test('TokenBucket enforces its long-term rate', async () => {
