@@ -36,6 +36,8 @@ export interface RequestInputs {
   requests: readonly RequestInput[];
   /** Notes that explain surprising results to the user. */
   notes: readonly string[];
+  /** Whether part of the log with the requests is unreadable. */
+  isDamaged?: boolean;
 }
 
 export function readSpecRequest(spec: RequestSpec): RequestInputs {
@@ -117,6 +119,7 @@ export async function readEventRequests(path: string, io: Io): Promise<RequestIn
   const more = events - MAX_EVENTS;
   return {
     requests,
+    isDamaged: damaged.length > 0,
     notes: [...damaged, ...(more > 0 ? [`skipped ${more} more events. Use simulate for a whole log`] : [])],
   };
 }

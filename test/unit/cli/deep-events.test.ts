@@ -31,7 +31,7 @@ describe.each(COMMANDS.map((args) => [args.filter((arg) => arg !== POLICY).join(
       'the command skips and reports an event that is nested %d levels deep',
       async (depth) => {
         const { code, out, err } = await run([...args, writeLog(depth)]);
-        expect(code).toBe(args[0] === 'explain' ? 0 : 1);
+        expect(code).toBe(1);
         expect(out).toContain('jane');
         expect(out).not.toContain('mallory');
         expect(out + err).toContain(

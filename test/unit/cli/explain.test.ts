@@ -262,12 +262,12 @@ describe('audit events', () => {
     expect(out.match(/^→/gm)).toHaveLength(100);
   });
 
-  test('explain prints a note for a truncated gzip file and an error for a path that does not exist', async () => {
+  test('explain exits with 1 for a truncated gzip file, and prints an error for a path that does not exist', async () => {
     folder.write('logs/audit.log', `${JSON.stringify(EVENT)}\n`);
     folder.write('logs/audit-1.log.gz', gzipSync(`${JSON.stringify(EVENT)}\n`).subarray(0, -9));
     const logs = join(folder.path, 'logs');
     const { code, out, err } = await run(['explain', '-f', POLICY, '--event', logs]);
-    expect({ code, events: out.match(/^→/gm)?.length }).toEqual({ code: 0, events: 2 });
+    expect({ code, events: out.match(/^→/gm)?.length }).toEqual({ code: 1, events: 2 });
     expect(err).toMatch(/^note: .*audit-1.log.gz:2: its gzip data is truncated/);
     const missing = await run(['explain', '-f', POLICY, '--event', join(logs, 'no')]);
     expect(missing.err).toMatch(/no: no such file or folder\.\n$/);

@@ -53,7 +53,8 @@ authenticated user, not the user impersonated with kubectl --as. Groups that
 kube-apiserver adds, such as system:authenticated, are added automatically. Pass
 a certificate's groups yourself, for example --group system:nodes for a kubelet.
 An invalid policy is still explained if kube-apiserver would start with it.
-Exit code: 0 success, 1 a policy is invalid, 2 usage error or unusable input.`;
+Exit code: 0 success, 1 a policy is invalid or part of the log is unreadable,
+2 usage error or unusable input.`;
 
 export function addExplain(program: Command, io: Io, finish: Finish): void {
   program.hook('preSubcommand', (_, subcommand) => {
@@ -110,7 +111,8 @@ export function addExplain(program: Command, io: Io, finish: Finish): void {
           ? toJson({ requests: explained.map(explanationToJson) })
           : formatExplanations(explained, policies.length > 1, options.verbose === true),
       );
-      finish(policies.every(({ accepted }) => accepted) ? EXIT.ok : EXIT.problems);
+      const hasInvalid = policies.some(({ accepted }) => accepted === undefined);
+      finish(hasInvalid || inputs.isDamaged === true ? EXIT.problems : EXIT.ok);
     });
 }
 
