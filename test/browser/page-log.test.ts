@@ -286,6 +286,10 @@ test('the page escapes HTML in names from a log, and reports files that are not 
       '\x1f\x8b\x08\x00'.padEnd(30, 'x'),
       `No audit event found. ${name}:1: its gzip data is damaged: only the part before that point was read.`,
     ],
+    [
+      '\xff\xfe{"auditID":"a"}'.replaceAll(/[ -~]/g, '$&\0'),
+      `No audit event found. ${name}:1: the text is UTF-16: unpack the file if it is compressed, and run "iconv -f UTF-16 -t UTF-8 FILE". Without a byte order mark, use -f UTF-16LE or -f UTF-16BE.`,
+    ],
     ['hello\n', 'No audit event found. It has 1 line from other programs.'],
     [TYPO, 'No audit event found. This is an audit policy. Open it in the other tab.'],
     ['\x28\xb5\x2f\xfd', `${name} is compressed with zstd. Unpack it first, for example with: zstd -dc FILE`],

@@ -18,7 +18,6 @@ const OTHER_FILES: readonly (readonly [pattern: RegExp, answer: string, code?: I
     'These are Google Cloud Logging entries, and GKE does not expose raw audit events. Record on a cluster whose audit policy you control.',
   ],
   [/\bawslogs\b/, 'Its events are compressed. Extract them with: jq -r .awslogs.data | base64 -d | gunzip'],
-  [/k\p{Cc}i\p{Cc}n\p{Cc}d/u, 'This is UTF-16 without a byte order mark. Save it as UTF-8.'],
   [TABLE_HEADER, 'This is a table with a column for each field of an event. Export it as JSON.'],
   [
     /^[^{]*[",.;\t](?:auditID|requestURI|user\.username)"?(?:[,;\t]|$)/,

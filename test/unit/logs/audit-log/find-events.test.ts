@@ -186,7 +186,6 @@ test.each<[string, RegExp, string[]]>([
       '{\n    "eventSource": "sts.amazonaws.com",\n    "eventName": "AssumeRole"\n}',
     ],
   ],
-  ['UTF-16 without a byte order mark', /UTF-16.*UTF-8/, [LINE.replaceAll(/./g, '$&\0')]],
   [
     'a policy',
     /policy.*-f\b/,
