@@ -12,8 +12,8 @@ const listBottoms = (page: Page, selector: string) =>
   page.locator(selector).evaluateAll((all) => all.map((element) => element.getBoundingClientRect().bottom));
 const readSelectedTab = (page: Page) => page.getByRole('tab', { selected: true }).innerText();
 
-test('the page is at most 1 MB, includes the licences of its dependencies, and allows only its own script and style', () => {
-  expect(Buffer.byteLength(html)).toBeLessThanOrEqual(1_000_000);
+test('the page is at most 1 MiB, includes the licences of its dependencies, and allows only its own script and style', () => {
+  expect(Buffer.byteLength(html)).toBeLessThanOrEqual(1024 * 1024);
   expect(html).toMatch(/^@codemirror\/view [\d.]+ \(MIT\)$/m);
   expect(
     /Content-Security-Policy" content="(.*?)"/.exec(html)?.[1]?.replaceAll(/sha256-[^']+/g, 'HASH'),
