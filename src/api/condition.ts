@@ -1,5 +1,5 @@
 import { cutString, MAX_MESSAGE_LENGTH } from '../text/escape.ts';
-import { isObject, getShortString, getList, getNumber, getString } from './json.ts';
+import { at, isObject, getShortString, getList, getNumber, getString } from './json.ts';
 
 /** A `metav1.Condition`. */
 export interface Condition {
@@ -12,6 +12,18 @@ export interface Condition {
   observedGeneration?: number;
   /** The content of the condition `WAITING_CONDITION`, which is written together with this one. */
   wait?: Pick<Condition, 'reason' | 'message'>;
+  /** The content of the condition `FACTS_CONDITION`, which is also written together with this one. */
+  facts?: WaitFacts;
+}
+
+/** What the message of a waiting cluster says, in a form that programs can read. */
+export interface WaitFacts {
+  /** The revision that waits, or `none` for a removal. */
+  hash: string;
+  /** True if a cluster of the canary wave has the revision and is not working, so that forcing the revision could break this cluster too. */
+  isRevisionSuspect: boolean;
+  /** True if the cluster runs without a policy while it waits. */
+  isUnaudited: boolean;
 }
 
 /** A condition without `lastTransitionTime`, which is added by `stampCondition`. */
@@ -25,6 +37,7 @@ export function isSameCondition(a: ConditionContent, b: ConditionContent): boole
     a.reason === b.reason &&
     a.message === b.message &&
     a.wait?.reason === b.wait?.reason &&
+    formatFacts(a.facts) === formatFacts(b.facts) &&
     a.observedGeneration === b.observedGeneration
   );
 }
@@ -67,16 +80,50 @@ export function readConditions(object: unknown): Condition[] {
  */
 export const WAITING_CONDITION = 'ClusterAuditPolicyWaiting';
 
-/** Returns the one or two entries of `status.conditions` that store a condition. */
-export function splitCondition({ wait, ...condition }: Condition): Condition[] {
-  return wait ? [condition, { ...condition, type: WAITING_CONDITION, status: 'True', ...wait }] : [condition];
+/** Has the `WaitFacts` as JSON in its message. They need a condition, because KCM's CRD prunes every other field of the status. */
+export const FACTS_CONDITION = 'ClusterAuditPolicyFacts';
+
+/** Returns the entries of `status.conditions` that store a condition. */
+export function splitCondition({ facts, wait, ...condition }: Condition): Condition[] {
+  const added = { ...condition, status: 'True' } as const;
+  return [
+    condition,
+    ...(wait ? [{ ...added, type: WAITING_CONDITION, ...wait }] : []),
+    ...(facts ? [{ ...added, type: FACTS_CONDITION, reason: 'Reported', message: formatFacts(facts) }] : []),
+  ];
 }
 
-/** The reverse of `splitCondition`. An older operator may have left the second entry behind, so both must have the same timestamp. */
+/** The reverse of `splitCondition`. An older operator may have left the added entries behind, so all must have the same timestamp. */
 export function joinCondition(
   condition: Condition | undefined,
-  waiting: Condition | undefined,
+  ...added: (Condition | undefined)[]
 ): Condition | undefined {
-  if (waiting === undefined || waiting.lastTransitionTime !== condition?.lastTransitionTime) return condition;
-  return { ...condition, wait: { reason: waiting.reason, message: waiting.message } };
+  if (condition === undefined) return undefined;
+  const find = (type: string) =>
+    added.find((each) => each?.type === type && each.lastTransitionTime === condition.lastTransitionTime);
+  const [waiting, facts] = [find(WAITING_CONDITION), parseFacts(find(FACTS_CONDITION)?.message)];
+  return {
+    ...condition,
+    ...(waiting && { wait: { reason: waiting.reason, message: waiting.message } }),
+    ...(facts && { facts }),
+  };
+}
+
+function formatFacts(facts: WaitFacts | undefined): string {
+  return facts ? JSON.stringify(facts, ['hash', 'isRevisionSuspect', 'isUnaudited']) : '';
+}
+
+/** Returns undefined unless every fact is there, so that a missing fact is never taken for false. */
+function parseFacts(text: string | undefined): WaitFacts | undefined {
+  if (text === undefined) return undefined;
+  try {
+    const raw: unknown = JSON.parse(text);
+    const hash = getShortString(raw, 'hash');
+    const [isRevisionSuspect, isUnaudited] = [at(raw, 'isRevisionSuspect'), at(raw, 'isUnaudited')];
+    if (hash === undefined || typeof isRevisionSuspect !== 'boolean' || typeof isUnaudited !== 'boolean')
+      return undefined;
+    return { hash, isRevisionSuspect, isUnaudited };
+  } catch {
+    return undefined;
+  }
 }

@@ -284,6 +284,7 @@ TIME  da099788  applied by Flux
       wave: 0,
       soaksUntil: null,
       wait: null,
+      waitFacts: null,
       changes: [{ hash: HASH, state: 'applied', since: expect.any(String) as string }],
     });
   });

@@ -9,7 +9,7 @@ import { Scenario } from '../../support/scenario.ts';
 
 // KCM's CRD declares the conditions as an atomic list, which the operator patches by index.
 test.each(['standalone', 'kcm'] as const)(
-  'with the %s CRDs, ClusterAuditPolicyWaiting follows the wait, and ends with it',
+  'with the %s CRDs, the added conditions follow the wait, and end with it',
   async (crds) => {
     const server = await startControlPlane();
     const api = await apiFromKubeconfig(server.kubeconfig);
@@ -41,6 +41,12 @@ test.each(['standalone', 'kcm'] as const)(
       await expectReasons('ChangeQueued', 'SoakTypo');
       await s.fleet.setReference('prod', 'p');
       await expectReasons('Succeeded');
+      await s.fleet.createPolicy('untested', [{ level: 'RequestResponse' }]);
+      await annotate(auditPolicies(s.namespace, 'untested'), 'canary-wave', '-1');
+      await s.fleet.setReference('prod', 'q');
+      await expectReasons('ChangeQueued', 'SoakTypo');
+      await s.fleet.setReference('prod', 'untested');
+      await expectReasons('ChangeQueued', 'Unproven', 'Reported');
       await s.fleet.setReference('prod', 'q');
       await expectReasons('ChangeQueued', 'SoakTypo');
       await api.mergePatch(clusterDeployments(s.namespace, 'prod'), {

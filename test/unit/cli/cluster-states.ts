@@ -24,6 +24,7 @@ export function cluster(name: string, parts: Partial<ClusterState> = {}): Cluste
     soaksUntil: null,
     changes: [],
     wait: null,
+    waitFacts: null,
     ...parts,
   };
 }

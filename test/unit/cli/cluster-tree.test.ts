@@ -22,6 +22,7 @@ const good: ClusterState = {
   wave: 0,
   soaksUntil: null,
   wait: null,
+  waitFacts: null,
   changes: [],
 };
 

@@ -1,10 +1,7 @@
 import { ANNOTATION_CANARY_WAVE } from '../../../api/names.ts';
 import { findTesters } from '../../../operator/plan/order/testers.ts';
 import { FORCE_RISK, formatChangeNowCommand } from '../../../operator/plan/reports/cluster/commands.ts';
-import {
-  CANARY_WAVE_DOWN,
-  suggestWaitOrRepair,
-} from '../../../operator/plan/reports/cluster/stall-advice.ts';
+import { suggestWaitOrRepair } from '../../../operator/plan/reports/cluster/stall-advice.ts';
 import { FIX_OR_TAKE_BACK } from '../../../operator/plan/reports/cluster/way-back.ts';
 import type { Paragraph } from '../../output/paragraphs.ts';
 import { describeActivity, describeProblem } from './activity.ts';
@@ -52,8 +49,22 @@ export function placeInScope(cluster: ClusterState, { operators = [] }: Layout) 
 }
 
 /** The operator decides this, because the user may be unable to read the canary wave. */
-function suspectsRevision({ message }: ClusterState): boolean {
-  return message.includes(CANARY_WAVE_DOWN);
+function suspectsRevision({ waitFacts }: ClusterState): boolean {
+  return waitFacts?.isRevisionSuspect === true;
+}
+
+/** Offers force only if the operator has reported that the desired revision is not suspect. */
+function suggestForce(cluster: ClusterState, { isAcrossNamespaces }: Layout): Paragraph[] {
+  const { policy, waitFacts } = cluster;
+  if (waitFacts?.isRevisionSuspect !== false || waitFacts.hash !== policy?.hash)
+    return [
+      'The operator has not reported whether this revision may have broken the canary wave, so do not force it. If it has, revert the edit. To see whether the operator is running and up to date, run:',
+      { command: 'kubectl audit-policy check' },
+    ];
+  return [
+    `To test the revision on ${listNames([cluster], isAcrossNamespaces)} instead, which ${FORCE_RISK}, run:`,
+    { command: formatChangeNowCommand(cluster, waitFacts.hash).slice(1, -1) },
+  ];
 }
 
 /** @param held clusters of one kind that have the same canary wave */
@@ -125,10 +136,7 @@ function explainGroup(
         ? 'If the policy is not meant to have a staging cluster, remove that annotation. Any of its clusters can then be the canary.'
         : '',
     ],
-    last: [
-      `To test the revision on ${name([first])} instead, which ${FORCE_RISK}, run:`,
-      { command: formatChangeNowCommand(first, policy?.hash ?? '').slice(1, -1) },
-    ],
+    last: suggestForce(first, layout),
   };
 }
 

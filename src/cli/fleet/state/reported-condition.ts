@@ -4,6 +4,7 @@ import type { Reason } from '../../../api/reasons.ts';
 import { ROLLED_OUT, type RolledOutReason } from '../../../api/rolled-out.ts';
 import { getAcceptedPolicy } from '../../../operator/plan/facts/deployed-state.ts';
 import { isReportCurrent } from '../../../operator/plan/facts/last-report.ts';
+import { isReleasedHaltOf } from '../../../operator/plan/facts/released-messages.ts';
 import type { Assessment } from '../../../operator/plan/progress/assess.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 
@@ -20,12 +21,10 @@ export function findReportedCondition(cluster: Assessment): Condition | undefine
 }
 
 /** An edit of the policy leaves the ClusterDeployment's generation unchanged, so the condition can still describe the previous revision. */
-function isAboutEarlierHalt(
-  { desired, fleet, isDelivered }: Assessment,
-  { message, reason }: Condition,
-): boolean {
+function isAboutEarlierHalt({ desired, fleet, isDelivered }: Assessment, condition: Condition): boolean {
+  const { facts, reason } = condition;
   if (reason !== 'ChangeHalted' || desired === undefined || fleet?.desired?.halt) return false;
-  return isDelivered || !message.includes(desired.hash);
+  return isDelivered || !(facts ? facts.hash === desired.hash : isReleasedHaltOf(condition, desired.hash));
 }
 
 const UNFINISHED_REASONS: ReadonlySet<string> = new Set<Reason>(['RollingOut', 'RolloutFailed']);

@@ -1,3 +1,4 @@
+import type { Condition, WaitFacts } from '../../../api/condition.ts';
 import type { Reason } from '../../../api/reasons.ts';
 import { checkPolicyMounted } from '../../../operator/plan/facts/control-plane.ts';
 import { isManagedByKcm } from '../../../operator/plan/facts/deployed-state.ts';
@@ -29,6 +30,8 @@ export interface RolloutProgress {
   soaksUntil: string | null;
   /** Set if the operator has named a wait that the state does not show. */
   wait: ReportedWait | null;
+  /** Null if the operator has reported no facts about a wait. They are then unknown, rather than false. */
+  waitFacts: WaitFacts | null;
   /** The most recent policy changes that the operator has recorded, newest first. */
   changes: readonly PastChange[];
 }
@@ -50,6 +53,7 @@ export const NO_PROGRESS: RolloutProgress = {
   wave: 0,
   soaksUntil: null,
   wait: null,
+  waitFacts: null,
   changes: [],
 };
 
@@ -67,7 +71,7 @@ export function getRolloutProgress(cluster: Assessment): RolloutProgress {
       : findRunningRevision(changes, { isVerified: rollout.isVerified, areNodesObservable }),
     since: target?.policyRef === undefined ? null : formatTimestamp(findSinceMs(cluster)),
     wave: deployment.wave,
-    wait: readWait(findReportedCondition(cluster)),
+    ...readReportedWait(findReportedCondition(cluster)),
     changes: changes.map(toPastChange),
   };
   if (deployed === undefined) return facts;
@@ -83,6 +87,12 @@ export function getRolloutProgress(cluster: Assessment): RolloutProgress {
     rolledOut: consumed === 'no' ? 'no' : rolledOut,
     soaksUntil: formatTimestamp(cluster.areValuesCurrent ? (findSoakEnd(cluster) ?? 0) : 0),
   };
+}
+
+export function readReportedWait(
+  condition: Condition | undefined,
+): Pick<RolloutProgress, 'wait' | 'waitFacts'> {
+  return { wait: readWait(condition), waitFacts: condition?.facts ?? null };
 }
 
 /** The planner sees KCM's objects as they will be, but a user must see them as they are. */

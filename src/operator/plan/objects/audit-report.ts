@@ -1,4 +1,4 @@
-import { joinCondition, readConditions, WAITING_CONDITION, type Condition } from '../../../api/condition.ts';
+import { joinCondition, readConditions, type Condition } from '../../../api/condition.ts';
 import { at, dropIfLarge, getList, getString, isObject, type JsonObject } from '../../../api/json.ts';
 import {
   ANNOTATION_CHANGES,
@@ -48,6 +48,9 @@ export function readClusterAuditReport(raw: unknown): ClusterAuditReport {
 
 /** Returns the planner's condition from a report. A report has this condition only while its cluster rolls out through KCM. */
 export function findOwnCondition(report: ClusterAuditReport | undefined): Condition | undefined {
-  const find = (name: string) => readConditions(report).find(({ type }) => type === name);
-  return joinCondition(find(CLUSTER_CONDITION), find(WAITING_CONDITION));
+  const conditions = readConditions(report);
+  return joinCondition(
+    conditions.find(({ type }) => type === CLUSTER_CONDITION),
+    ...conditions,
+  );
 }

@@ -4,6 +4,7 @@ import { joinSentences } from '../../../../text/format.ts';
 import { NO_POLICY } from '../../objects/changes.ts';
 import type { Assessment } from '../../progress/assess.ts';
 import { changesValues, type Decision, type Observed, type Plan } from '../../types.ts';
+import { isWait } from '../../waits.ts';
 import { describeDelivery } from './delivery.ts';
 import { listWriteEvents, planEventOnChange } from './events.ts';
 import { addLoss } from './lost-policy.ts';
@@ -11,6 +12,7 @@ import { describeFluxWait, buildClusterCondition, type Description } from './mes
 import { describeObstacle } from './obstacle.ts';
 import { describeFieldConflict } from './problems.ts';
 import { describeRollout, REMOVAL_IN_PROGRESS, toRollingOut } from './progress.ts';
+import { findWaitFacts } from './stall-advice.ts';
 import { addReadError } from './unreadable.ts';
 import { describeWait } from './waits.ts';
 
@@ -24,7 +26,11 @@ export function describeDecision(cluster: Assessment, decision: Decision): Plan 
   if (found.isKept) return { ...plan, condition: 'keep', ...(step === 'stop' && { keepsReport: true }) };
   const condition = buildClusterCondition(cluster, found.status, found.reason, found.message);
   if (found.event) events.push(...planEventOnChange(cluster, condition, found.event));
-  return { ...plan, condition: { ...condition, ...(found.wait && { wait: found.wait }) } };
+  const facts = step === 'stop' && isWait(decision.cause) && findWaitFacts(cluster, decision.cause);
+  return {
+    ...plan,
+    condition: { ...condition, ...(found.wait && { wait: found.wait }), ...(facts && { facts }) },
+  };
 }
 
 function describeCluster(cluster: Assessment, decision: Decision): Description {

@@ -1,6 +1,7 @@
 import {
   isSameCondition,
   readConditions,
+  FACTS_CONDITION,
   splitCondition,
   stampCondition,
   WAITING_CONDITION,
@@ -41,7 +42,7 @@ export type ReportPlan =
   | { type: 'delete'; report: ClusterAuditReport }
   | { type: 'create' | 'patch'; body: object; agrees: Condition; rolledOut: Condition };
 
-const OWN_CONDITIONS = [REPORT_CONDITION, ROLLED_OUT, CLUSTER_CONDITION, WAITING_CONDITION];
+const OWN_CONDITIONS = [REPORT_CONDITION, ROLLED_OUT, CLUSTER_CONDITION, WAITING_CONDITION, FACTS_CONDITION];
 const DEPLOYMENT = 'ClusterDeployment';
 const KEEP: ReportPlan = { type: 'keep' };
 

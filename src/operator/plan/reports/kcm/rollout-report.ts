@@ -18,7 +18,7 @@ import { evaluateObservedRollout } from './rolled-out.ts';
  */
 export function planRolloutReport(
   cluster: Assessment,
-  { message, reason, status, type, wait }: ConditionContent,
+  { facts, message, reason, status, type, wait }: ConditionContent,
   configMap: PolicyConfigMap | undefined,
 ): ReportPlan {
   const { assignable, settings, target } = cluster;
@@ -32,11 +32,11 @@ export function planRolloutReport(
     { ...cluster, ...written, deployment: { ...deployment, auditPolicy }, policy },
     settings,
   );
-  const facts = buildStatusFields({ ...cluster, ...written }, reason !== 'PolicyUnfit');
-  return planReportWrite(cluster, facts, copyHistory(cluster), [
+  const fields = buildStatusFields({ ...cluster, ...written }, reason !== 'PolicyUnfit');
+  return planReportWrite(cluster, fields, copyHistory(cluster), [
     evaluateReport(assigned).condition,
     withSourceProblem(cluster, toRolledOut(cluster, own)),
-    { ...own, ...(wait && { wait }) },
+    { ...own, ...(wait && { wait }), ...(facts && { facts }) },
   ]);
 }
 

@@ -20,6 +20,10 @@ import {
   SETTLED,
   without,
 } from '../../../operator/plan/fixtures.ts';
+import { splitCondition } from '../../../../../src/api/condition.ts';
+import { findReportedCondition } from '../../../../../src/cli/fleet/state/reported-condition.ts';
+import { DEFAULT_SETTINGS } from '../../../../../src/operator/plan/defaults.ts';
+import { assessCluster } from '../../../../../src/operator/plan/progress/assess.ts';
 import { halted } from '../../halted.ts';
 import { describeActivity } from '../../../../../src/cli/fleet/print/activity.ts';
 import * as r from '../../../operator/plan/progress/fixtures.ts';
@@ -420,4 +424,18 @@ test.each([
   Object.assign(given.controlPlaneStatus!.controlPlane!, { isUpgrading });
   const state = evaluateClusterState(given, settings, false);
   expect([state.state, describeActivity(state).group]).toEqual(['ControlPlaneUnwell', group]);
+});
+
+test.each<[string, string, string | undefined, boolean]>([
+  ['its facts have the revision', 'Reworded.', metadata.hash, true],
+  ['its facts have another revision', metadata.hash, '00000000', false],
+  ['it has no facts, and its message has the revision', metadata.hash, undefined, true],
+  ['it has no facts, and its message has another revision', '00000000', undefined, false],
+])('whether a reported halt still counts if %s', (_, message, hash, isCounted) => {
+  const conditions = splitCondition({
+    ...withCondition('ChangeHalted', message).condition!,
+    ...(hash && { facts: { hash, isRevisionSuspect: false, isUnaudited: false } }),
+  });
+  const given = observed({ deployment: deployment({ auditPolicy: 'p' }, { conditions }) });
+  expect(findReportedCondition(assessCluster(given, DEFAULT_SETTINGS)) !== undefined).toBe(isCounted);
 });

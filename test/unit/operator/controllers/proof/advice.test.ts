@@ -1,5 +1,7 @@
 // The advice during a stall must harm nobody who follows it.
 import { readFileSync } from 'node:fs';
+import { FACTS_CONDITION } from '../../../../../src/api/condition.ts';
+import { getList, getString, type JsonObject } from '../../../../../src/api/json.ts';
 import { formatTrees } from '../../../../../src/cli/commands/status/tree.ts';
 import { listHalts } from '../../../../../src/cli/fleet/state/halt-state.ts';
 import { formatOverview } from '../../../../../src/cli/fleet/print/overview.ts';
@@ -8,7 +10,7 @@ import { selectClusters } from '../../../../../src/cli/fleet/state/selection.ts'
 import { buildForecastSettings } from '../../../../../src/cli/fleet/read/session.ts';
 import { connect, printStatus } from '../../../../model/status.ts';
 import { expectGolden } from '../../../../support/golden.ts';
-import { Site, STAGING, type Step, type Story } from './site.ts';
+import { Site, STAGING, type Member, type Step, type Story } from './site.ts';
 import { INJECTED, inOrder, pause, remove, withStaging } from './stories.ts';
 
 const GOLDEN = 'test/unit/operator/controllers/proof/golden';
@@ -40,6 +42,46 @@ async function printView(
   return (name ? formatTrees : formatOverview)(clusters, halts, { size: 'listed', nowMs: model.clock.now() });
 }
 
+/** Stops the operator, and replaces the message of each condition. The facts get `facts` instead, if it is set. */
+async function reword({ model }: Site, facts?: string): Promise<void> {
+  await model.kill();
+  for (const [path, object] of [...model.api.objects].filter(([each]) =>
+    /\/cluster(dep|auditrep)/.test(each),
+  )) {
+    const conditions = getList(object, 'status', 'conditions').flatMap((each) => {
+      const message = getString(each, 'type') === FACTS_CONDITION ? facts : 'Reworded.';
+      return message === '' ? [] : { ...(each as JsonObject), ...(message && { message }) };
+    });
+    model.api.put(path, { ...object, status: { ...(object.status as JsonObject), conditions } });
+  }
+}
+
+describe.each<[string, Member]>([
+  ['Flux', {}],
+  ['ClusterClass', { hasClass: true }],
+  ['injection', INJECTED],
+  ['KCM', { hasKcm: true }],
+])('with %s, and messages of another wording', (_, traits) => {
+  const fleet = withStaging(traits, { 'prod-1': traits, 'prod-2': traits });
+  const story = { ...INJECTED_FLEET, fleet, before: pause };
+
+  test('status offers force only while the facts allow it', () =>
+    Site.start(story, async (s) => {
+      await inOrder((each) => each.edit(), 60)(s);
+      await reword(s);
+      expect(await printStatus(s.model)).toContain(`change-now=${s.hash}`);
+      const facts = { hash: s.hash, isRevisionSuspect: false, isUnaudited: false };
+      const others = [{ isRevisionSuspect: true }, { isRevisionSuspect: undefined }, { hash: '00000000' }];
+      // The empty text removes the condition, which version 0.13.0 does not write.
+      for (const text of [...others.map((other) => JSON.stringify({ ...facts, ...other })), '{', '']) {
+        await reword(s, text);
+        const status = unwrap(await printStatus(s.model));
+        expect(status).toContain('untested in the canary wave');
+        expect(status).not.toContain('change-now');
+      }
+    }));
+});
+
 describe('staging is created with the revision', () => {
   const rebuilt: Story = { ...INJECTED_FLEET, before: remove };
 
@@ -58,6 +100,10 @@ describe('staging is created with the revision', () => {
       expect(forTenant + readMessage(s)).not.toMatch(/stage\b|staging/);
       expect([s.hasAlerted, s.hasStarted]).toEqual([true, false]);
       expectGolden(`${GOLDEN}/advice-${name}.txt`, `${status.split(/^CLUSTER/m)[0]!}${readMessage(s)}\n`);
+      await reword(s);
+      expect(unwrap(await printStatus(s.model))).toMatch(/the revision may be the cause.*revert the edit/);
+      for (const view of [{}, { tenant: 'prod' }])
+        expect(await printView(s, view)).not.toContain('change-now');
     }),
   );
 
@@ -105,6 +151,8 @@ test('status and the condition name a waiting cluster that is unaudited', () =>
     await s.pass(60);
     expect(readMessage(s, 'new')).toContain('records nothing');
     expect(readMessage(s)).not.toContain('records nothing');
+    expect(await printStatus(s.model)).toMatch(/^ +prod\/new: unaudited while waiting/m);
+    await reword(s);
     expect(await printStatus(s.model)).toMatch(/^ +prod\/new: unaudited while waiting/m);
   }));
 
