@@ -135,7 +135,7 @@ function evaluate(raw: unknown, kind: kinds.Resource, check: string): CrdCheck {
   const { served, keepsAuditPolicy, isSpecImmutable = false, releaseNamespace } = readCrd(raw, kind);
   const name = kinds.crdName(kind);
   const schema = describeSchema(raw, kind);
-  const origin = [schema, describeOwner(raw)].filter((word) => word !== undefined).join(', ');
+  const origin = [schema?.text, describeOwner(raw)].filter((word) => word !== undefined).join(', ');
   const problem = findCrdProblem(raw, kind, served);
   const finding =
     problem === undefined
@@ -155,7 +155,7 @@ function evaluate(raw: unknown, kind: kinds.Resource, check: string): CrdCheck {
     keepsAuditPolicy,
     isSpecImmutable,
     releaseNamespace,
-    isOurs: schema?.startsWith('this project'),
+    isOurs: schema?.isOurs,
     finding,
   };
 }
@@ -181,7 +181,7 @@ function findVersion(raw: unknown, { version }: kinds.Resource): unknown {
 }
 
 /** Infers from a CRD's schema whether it comes from KCM or from this project. */
-function describeSchema(raw: unknown, kind: kinds.Resource): string | undefined {
+function describeSchema(raw: unknown, kind: kinds.Resource): { text: string; isOurs: boolean } | undefined {
   const version = findVersion(raw, kind);
   const spec = at(version, ...SPEC_SCHEMA);
   const preservesUnknown = (schema: unknown) => at(schema, 'x-kubernetes-preserve-unknown-fields') === true;
@@ -189,12 +189,17 @@ function describeSchema(raw: unknown, kind: kinds.Resource): string | undefined 
     const isImmutable = getList(spec, 'x-kubernetes-validations').some(
       (entry) => getString(entry, 'rule') === 'self == oldSelf',
     );
-    if (isImmutable) return "KCM's schema, which drops misspelt fields";
-    if (preservesUnknown(at(spec, 'properties', 'policy'))) return "this project's schema";
-    return isObject(at(version, 'subresources', 'status')) ? "this project's strict schema" : undefined;
+    if (isImmutable) return { text: "KCM's schema, which drops misspelt fields", isOurs: false };
+    if (preservesUnknown(at(spec, 'properties', 'policy')))
+      return { text: "this project's schema", isOurs: true };
+    return isObject(at(version, 'subresources', 'status'))
+      ? { text: "this project's strict schema", isOurs: true }
+      : undefined;
   }
   if (kind !== kinds.CLUSTER_DEPLOYMENTS) return undefined;
-  return preservesUnknown(spec) ? "this project's schema for fleets without KCM" : "KCM's schema";
+  return preservesUnknown(spec)
+    ? { text: "this project's schema for fleets without KCM", isOurs: true }
+    : { text: "KCM's schema", isOurs: false };
 }
 
 /** Uses a CRD's labels, annotations or managed fields to identify the tool that installed the CRD. */

@@ -1,12 +1,12 @@
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
 import { readClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
-import { findApplier } from '../../../operator/plan/objects/gitops-owner.ts';
+import { findApplier, readGitOpsOwner } from '../../../operator/plan/objects/gitops-owner.ts';
 import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
 import type { LiveObjects } from '../../fleet/forecast/live-objects.ts';
 import { listNames } from '../../fleet/names.ts';
 import type { Manifests } from '../../input/manifests.ts';
 
-const PRUNING_APPLIER = /^(?:Flux Kustomization |Argo CD |kustomize-controller$|argocd-)/;
+const PRUNING_MANAGER = /^(?:kustomize-controller$|argocd-)/;
 const FLUX_PRUNE = 'kustomize.toolkit.fluxcd.io/prune';
 
 /**
@@ -14,13 +14,19 @@ const FLUX_PRUNE = 'kustomize.toolkit.fluxcd.io/prune';
  * if all policies are new. Several owners mean that objects are moving between folders, so that the folder's own is unknown.
  */
 export function findPruner(live: LiveObjects, { deployments, policies }: Manifests): string | undefined {
-  const listAppliers = (kind: string, keys: Iterable<string>) =>
-    new Set([...keys].flatMap((key) => live.get(kind, key) ?? []).map(findApplier));
-  const ofPolicies = listAppliers(CLUSTER_AUDIT_POLICIES.kind, policies.keys());
-  const appliers =
-    ofPolicies.size > 0 ? ofPolicies : listAppliers(CLUSTER_DEPLOYMENTS.kind, deployments.keys());
-  const [applier = ''] = appliers;
-  return appliers.size === 1 && PRUNING_APPLIER.test(applier) ? applier : undefined;
+  const listDeployed = (kind: string, keys: Iterable<string>) =>
+    [...keys].flatMap((key) => live.get(kind, key) ?? []);
+  const ofPolicies = listDeployed(CLUSTER_AUDIT_POLICIES.kind, policies.keys());
+  const deployed =
+    ofPolicies.length > 0 ? ofPolicies : listDeployed(CLUSTER_DEPLOYMENTS.kind, deployments.keys());
+  const appliers = new Set(deployed.map(findApplier));
+  return appliers.size === 1 && canBePruned(deployed[0]) ? findApplier(deployed[0]) : undefined;
+}
+
+/** Without the labels of its owner, only an object's field manager shows the tool. */
+function canBePruned(raw: unknown): boolean {
+  const owner = readGitOpsOwner(raw);
+  return owner ? owner.kind !== 'HelmRelease' : PRUNING_MANAGER.test(findApplier(raw) ?? '');
 }
 
 /** Reports whether a deployed object is deleted if it is missing from the folder. */

@@ -7,20 +7,36 @@ const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 const FLUX_MANAGERS = ['kustomize-controller', 'helm-controller'];
 const ARGO_MANAGERS = ['argocd-controller', 'argocd-application-controller'];
 
+export type GitOpsKind = 'Kustomization' | 'HelmRelease' | 'Application';
+
+const OWNER_LABELS: Readonly<Record<GitOpsKind, string>> = {
+  Kustomization: 'Flux Kustomization',
+  HelmRelease: 'Flux HelmRelease',
+  Application: 'Argo CD application',
+};
+
 /** Describes the Flux or Argo CD object that applies this object from Git, and would therefore undo a change. */
 export function findGitOpsOwner(raw: unknown): string | undefined {
+  const owner = readGitOpsOwner(raw);
+  return owner && `${OWNER_LABELS[owner.kind]} ${owner.name}`;
+}
+
+export function readGitOpsOwner(raw: unknown): { kind: GitOpsKind; name: string } | undefined {
   const kustomization = getLabel(raw, `${KUSTOMIZE_GROUP}/name`);
   if (kustomization !== undefined && !isSkippedByFlux(raw))
-    return `Flux Kustomization ${getLabel(raw, `${KUSTOMIZE_GROUP}/namespace`) ?? ''}/${kustomization}`;
+    return {
+      kind: 'Kustomization',
+      name: `${getLabel(raw, `${KUSTOMIZE_GROUP}/namespace`) ?? ''}/${kustomization}`,
+    };
   const release = getLabel(raw, LABEL_FLUX_NAME);
   if (release !== undefined)
-    return `Flux HelmRelease ${getLabel(raw, LABEL_FLUX_NAMESPACE) ?? ''}/${release}`;
+    return { kind: 'HelmRelease', name: `${getLabel(raw, LABEL_FLUX_NAMESPACE) ?? ''}/${release}` };
   // Before version 3, Argo CD tracks objects by a label that Helm charts also set, so that label alone proves nothing.
   const application =
     getAnnotation(raw, 'argocd.argoproj.io/tracking-id')?.split(':')[0] ??
     getLabel(raw, 'argocd.argoproj.io/instance') ??
     (isOwnedBy(raw, ARGO_MANAGERS, 'f:spec') ? getLabel(raw, 'app.kubernetes.io/instance') : undefined);
-  return application === undefined ? undefined : `Argo CD application ${application}`;
+  return application === undefined ? undefined : { kind: 'Application', name: application };
 }
 
 /** Names the tool that applies an object, for a message. Users write these fields, so nothing stays that could pass for a quoted command. */
