@@ -64,7 +64,7 @@ const removeReference: Event = ({ model }, cluster) => model.removeReference(clu
 const remove: Event = ({ model }, cluster) => (model.clusters.size > 4 ? model.remove(cluster) : undefined);
 
 export function loseRecords({ model, invariants }: History, namespace: string): void {
-  invariants.trials.onRecordsLost(namespace);
+  invariants.pendingTests.onRecordsLost(namespace);
   const written = [...model.clusters.values()]
     .filter((cluster) => cluster.namespace === namespace)
     .map(({ values }) => values);

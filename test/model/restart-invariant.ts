@@ -6,7 +6,7 @@ import { readValues, toTargetPath, type RolloutModel } from './model.ts';
 /** Longer than any poll interval or back-off. */
 const QUIET_MINUTES = 30;
 /** A new process lets the objects of a commit arrive before it writes. */
-const TRIAL_MINUTES = 2;
+const PROBE_MINUTES = 2;
 
 /**
  * Checks that no cluster waits merely because the operator has missed a timer or an event. While the operator writes nothing, a new process
@@ -52,7 +52,7 @@ async function listReleased(model: RolloutModel, waiting: SimulatedCluster[]): P
   const api = model.api.fork(() => clock.now());
   const { ended, stop, watch } = model.launch(api, clock, () => 0.5);
   api.onChange = watch;
-  await clock.advance(TRIAL_MINUTES * 60_000);
+  await clock.advance(PROBE_MINUTES * 60_000);
   api.writesLeft = 0;
   stop.abort(new Error('killed'));
   await clock.advance(0);

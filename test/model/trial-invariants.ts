@@ -4,7 +4,7 @@ import type { RolloutModel } from './model.ts';
 import { getSoakMinutes, getWave } from './observations.ts';
 
 /** Checks that a revision moves on because it has passed, and not because its test has disappeared. */
-export class TrialInvariants {
+export class PendingTestsInvariants {
   readonly #model: RolloutModel;
   readonly #report: Report;
   /** The revision that an earlier wave has tried while each cluster was waiting. */

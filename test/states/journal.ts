@@ -1,4 +1,4 @@
-import { ANNOTATION_PRE_UPDATE, ANNOTATION_RELEASE, ANNOTATION_TRIAL } from '../../src/api/names.ts';
+import { ANNOTATION_PRE_UPDATE, ANNOTATION_RELEASE, ANNOTATION_PENDING_TESTS } from '../../src/api/names.ts';
 import { isKubeError } from '../../src/framework/kube/errors.ts';
 import type { WriteRequest } from '../../src/framework/kube/client.ts';
 import type { ExchangeInfo } from '../../src/framework/kube/http-transport.ts';
@@ -44,7 +44,7 @@ export class Journal {
         if (answer) answered.add(answer);
         const isCorrection = hasLostToFlux && isSnapshotPatch(write);
         hasLostToFlux = isOutdatedApply(write, answer);
-        if (hasLostToFlux || isCorrection || isCausedByTrial(write, answer)) return [];
+        if (hasLostToFlux || isCorrection || isCausedByPendingTests(write, answer)) return [];
         return `${describeWrite(write)}${answer?.error === undefined ? '' : ' (refused)'}`;
       });
   }
@@ -80,11 +80,11 @@ export class Journal {
 /** Kinds that the states table shows in other columns, or that other tests cover. */
 const NOT_COUNTED = ['Event', 'ClusterAuditPolicy', 'ClusterAuditReport'];
 
-/** Another controller stores a namespace's trial, at any moment. A write that loses the race for the same revision is repeated. */
-function isCausedByTrial({ body, resource, verb }: WriteRequest, answer?: ExchangeInfo): boolean {
+/** Another controller stores a namespace's pending tests, at any moment. A write that loses the race for the same revision is repeated. */
+function isCausedByPendingTests({ body, resource, verb }: WriteRequest, answer?: ExchangeInfo): boolean {
   if (resource.kind !== 'ControllerRevision') return false;
-  const isTrial = verb === 'mergePatch' && JSON.stringify(body).includes(ANNOTATION_TRIAL);
-  return isTrial || isKubeError(answer?.error, 'Conflict', 'AlreadyExists');
+  const isPendingTests = verb === 'mergePatch' && JSON.stringify(body).includes(ANNOTATION_PENDING_TESTS);
+  return isPendingTests || isKubeError(answer?.error, 'Conflict', 'AlreadyExists');
 }
 
 /**

@@ -89,7 +89,7 @@ describe('after an abandoned test', () => {
     }));
 
   test.each(['B', 'C'])(
-    'an edit to %s in all namespaces needs no command, soaks, and leaves no trial behind',
+    'an edit to %s in all namespaces needs no command, soaks, and leaves no pending tests behind',
     (revision) =>
       play(async (s) => {
         s.edit(revision);

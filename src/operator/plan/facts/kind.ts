@@ -2,7 +2,7 @@ import { holdsInjectedPolicy } from '../objects/config-map.ts';
 import type { ClusterFacts } from './facts.ts';
 import { findRestoredCanary } from './restore.ts';
 
-/** Injection counts as a control-plane kind, because no other delivery path tests the injected files. Canaries and trials store this name. */
+/** Injection counts as a control-plane kind, because no other delivery path tests the injected files. Canaries and pending tests store this name. */
 export const INJECTED_KIND = 'Injected';
 
 export function findKind(facts: ClusterFacts): string | undefined {

@@ -36,7 +36,7 @@ beforeEach(() => {
 
 function createLimiter(settings: Partial<PlanSettings> = {}): RolloutLimiter {
   return new RolloutLimiter({
-    storeTrials: () => undefined,
+    storePendingTests: () => undefined,
     cache,
     memory: new ControllerMemory(cache),
     observe: (key) => observe(cache, key, clock.now()),

@@ -37,7 +37,7 @@ function gate(own: FleetMember, others: FleetMember[], canary?: string, options:
   const marked = canary ? [revision(own.desired ?? '', { canary }, canary.split('/')[0])] : [];
   const index = {
     findTypo: () => undefined,
-    findTrial: () => undefined,
+    findPendingTests: () => undefined,
     getMember: (key: string) => members.find((each) => each.key === key),
     summary: (_: string, hash: string) => summarize(hash, members, hash === own.desired ? marked : []),
   };
@@ -179,7 +179,7 @@ test('a cluster that has tried an abandoned revision may retry it, so it is not 
   const members = [false, true].map((hasTried) => member(`ns/${String(hasTried)}`, waiting(), { hasTried }));
   const index = {
     findTypo: () => undefined,
-    findTrial: () => ({ firstWave: 0, waves: [0], kinds: [] }),
+    findPendingTests: () => ({ firstWave: 0, waves: [0], kinds: [] }),
     getMember: (key: string) => members.find((each) => each.key === key),
     summary: (_: string, hash: string) => summarize(hash, members),
   };

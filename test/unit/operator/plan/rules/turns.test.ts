@@ -46,9 +46,9 @@ const RECORDED = {
     'k0s | ran B before | deleted canary': 'starts',
     'waiting | runs B, RKE2 | k0s, deleted canary': 'starts',
     'k0s | waiting | runs B, RKE2 | deleted canary': 'lostCanary',
-    'awaits a trial | paused, canary': 'abandoned',
-    'wave -1, awaits a trial | canary': 'abandoned',
-    'awaits a trial | canary': 'canary',
+    'awaits a test | paused, canary': 'abandoned',
+    'wave -1, awaits a test | canary': 'abandoned',
+    'awaits a test | canary': 'canary',
   },
 };
 

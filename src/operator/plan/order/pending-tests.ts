@@ -1,13 +1,13 @@
-import type { PendingTests } from '../objects/trial.ts';
+import type { PendingTests } from '../objects/pending-tests.ts';
 import type { FleetMember } from './member.ts';
 import { getStateByKind, type FleetIndex, type RevisionSummary } from './summary.ts';
 
 /**
  * A revision moves on because it has passed, not because its test has disappeared (ADR 19).
  *
- * While a canary or a wave tests a revision, each namespace that waits for the revision notes that test in its trial. A canary's entry ends
+ * While a canary or a wave tests a revision, each namespace that waits for the revision notes that test as pending. A canary's entry ends
  * when the revision is promoted for its kind. A wave's entry ends when a cluster of that wave, or of a later one, has finished its rollout
- * and soak time. An entry that no cluster works on is abandoned, and keeps the namespace waiting. The whole trial ends when no cluster of
+ * and soak time. An entry that no cluster works on is abandoned, and keeps the namespace waiting. All entries end when no cluster of
  * the namespace waits for the revision, so it does not affect a later use of the same rules.
  */
 
@@ -17,7 +17,7 @@ export interface Tests {
   kinds: readonly string[];
   passedWave: number;
   passedKinds: readonly string[];
-  /** A halt whose cluster is gone takes the place of the trial, so that the one command that ends the halt is enough. */
+  /** A halt whose cluster is gone takes the place of the pending tests, so that the one command that ends the halt is enough. */
   isLeftToHalt: boolean;
 }
 
@@ -39,32 +39,36 @@ export function summarizeTests(hash: string, summary: RevisionSummary, fleet: Fl
 }
 
 /** Adds the tests that the waiting waves of a namespace depend on, and removes the tests that have passed. */
-export function advanceTrial(
-  trial: PendingTests | undefined,
+export function advancePendingTests(
+  pendingTests: PendingTests | undefined,
   tests: Tests,
   waiting: readonly number[],
 ): PendingTests | undefined {
   if (tests.isLeftToHalt) return undefined;
   const addedWaves = tests.waves.filter((wave) => wave > tests.passedWave && wave <= Math.max(...waiting));
   const addedKinds = waiting.length > 0 ? tests.kinds : [];
-  const waves = [...new Set([...(trial?.waves ?? []), ...addedWaves])].filter(
+  const waves = [...new Set([...(pendingTests?.waves ?? []), ...addedWaves])].filter(
     (wave) => wave > tests.passedWave,
   );
-  const kinds = [...new Set([...(trial?.kinds ?? []), ...addedKinds])].filter(
+  const kinds = [...new Set([...(pendingTests?.kinds ?? []), ...addedKinds])].filter(
     (kind) => !tests.passedKinds.includes(kind),
   );
   if (waves.length + kinds.length === 0) return undefined;
   const isTested = addedWaves.length + addedKinds.length > 0;
-  return { firstWave: Math.min(trial?.firstWave ?? Infinity, ...(isTested ? waiting : [])), waves, kinds };
+  return {
+    firstWave: Math.min(pendingTests?.firstWave ?? Infinity, ...(isTested ? waiting : [])),
+    waves,
+    kinds,
+  };
 }
 
-/** Returns the trial that a cluster must wait for. A return to a revision that has worked on this cluster needs no test. */
-export function findAwaitedTrial(
+/** Returns the pending tests that a cluster must wait for. A return to a revision that has worked on this cluster needs no test. */
+export function findAwaitedPendingTests(
   { desired = '', finished, namespace, wave }: FleetMember,
   fleet: FleetIndex,
 ): PendingTests | undefined {
-  const trial = fleet.findTrial(namespace, desired);
-  return trial && wave >= trial.firstWave && !finished.has(desired) ? trial : undefined;
+  const pendingTests = fleet.findPendingTests(namespace, desired);
+  return pendingTests && wave >= pendingTests.firstWave && !finished.has(desired) ? pendingTests : undefined;
 }
 
 /**
@@ -78,7 +82,7 @@ export function findAbandonedWaveWait(
 ): 'abandoned' | 'retest' | undefined {
   const { bestFinished, listTestWaves } = fleet.summary(own.namespace, own.desired ?? '');
   const lastWave = needsCanary && bestFinished < 0 && !own.hasTried ? own.wave : own.wave - 1;
-  const abandoned = findAwaitedTrial(own, fleet)?.waves.filter(
+  const abandoned = findAwaitedPendingTests(own, fleet)?.waves.filter(
     (wave) => wave <= lastWave && !listTestWaves('running', 'inconclusive').includes(wave),
   );
   if (!abandoned?.length) return undefined;

@@ -1,12 +1,15 @@
 import fc from 'fast-check';
-import { formatTrial, parseTrial } from '../../../../../src/operator/plan/objects/trial.ts';
+import {
+  formatPendingTests,
+  parsePendingTests,
+} from '../../../../../src/operator/plan/objects/pending-tests.ts';
 
-test('a trial survives being stored', () => {
+test('pending tests survive being stored', () => {
   const wave = fc.integer({ min: -999_999, max: 1_000_000 });
   const kinds = fc.subarray(['KubeadmControlPlane', 'K0sControlPlane']);
   fc.assert(
-    fc.property(fc.record({ firstWave: wave, waves: fc.array(wave), kinds }), (trial) =>
-      expect(parseTrial(formatTrial(trial))).toEqual(trial),
+    fc.property(fc.record({ firstWave: wave, waves: fc.array(wave), kinds }), (pendingTests) =>
+      expect(parsePendingTests(formatPendingTests(pendingTests))).toEqual(pendingTests),
     ),
   );
 });
@@ -15,7 +18,7 @@ test('any annotation is either ignored or read as whole numbers', () => {
   const part = fc.string({ unit: fc.constantFrom(...'0123456789-,/a'.split('')), maxLength: 4 });
   fc.assert(
     fc.property(fc.tuple(part, part, part), (parts) => {
-      const { firstWave = 0, waves = [] } = parseTrial(parts.join('/')) ?? {};
+      const { firstWave = 0, waves = [] } = parsePendingTests(parts.join('/')) ?? {};
       expect([firstWave, ...waves].every(Number.isSafeInteger)).toBe(true);
     }),
   );

@@ -1,27 +1,31 @@
 import { CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
-import { ANNOTATION_TRIAL, revisionName } from '../../../api/names.ts';
+import { ANNOTATION_PENDING_TESTS, revisionName } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { buildAnnotationPatch, buildRevision } from '../../plan/writes/manifests.ts';
 import { readStoredRevision, type StoredRevision } from '../../plan/objects/revision.ts';
-import { formatTrial } from '../../plan/objects/trial.ts';
+import { formatPendingTests } from '../../plan/objects/pending-tests.ts';
 import type { ClusterStore } from '../cluster-store.ts';
-import type { TrialLedger } from '../cluster/trial-ledger.ts';
+import type { PendingTestsLedger } from '../cluster/pending-tests-ledger.ts';
 
 interface Options {
   client: KubeClient;
   cache: ClusterStore;
-  trials: TrialLedger;
+  pendingTests: PendingTestsLedger;
 }
 
-/** Ends the trials that a namespace no longer waits for, and stores the others on its ControllerRevisions. */
-export async function storeTrials(options: Options, namespace: string, signal: AbortSignal): Promise<void> {
-  const { cache, trials } = options;
-  for (const hash of trials.listHashes(namespace)) {
-    if (!mayBeAwaited(cache, namespace, hash)) trials.set(namespace, hash, undefined);
-    const text = formatTrial(trials.find(namespace, hash));
-    if (text !== formatTrial(findRevision(cache, namespace, hash)?.trial))
-      await writeTrial(options, { namespace, hash, text }, signal);
-    else if (text === undefined) trials.forget(namespace, hash);
+/** Ends the pending tests that a namespace no longer waits for, and stores the others on its ControllerRevisions. */
+export async function storePendingTests(
+  options: Options,
+  namespace: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const { cache, pendingTests } = options;
+  for (const hash of pendingTests.listHashes(namespace)) {
+    if (!mayBeAwaited(cache, namespace, hash)) pendingTests.set(namespace, hash, undefined);
+    const text = formatPendingTests(pendingTests.find(namespace, hash));
+    if (text !== formatPendingTests(findRevision(cache, namespace, hash)?.pendingTests))
+      await writePendingTests(options, { namespace, hash, text }, signal);
+    else if (text === undefined) pendingTests.forget(namespace, hash);
   }
 }
 
@@ -46,12 +50,12 @@ function findRevision(
 }
 
 /** A namespace that is still waiting may not have stored the revision yet. */
-async function writeTrial(
+async function writePendingTests(
   { cache, client }: Options,
   { namespace, hash, text }: { namespace: string; hash: string; text: string | undefined },
   signal: AbortSignal,
 ): Promise<void> {
-  const annotations = { [ANNOTATION_TRIAL]: text ?? null };
+  const annotations = { [ANNOTATION_PENDING_TESTS]: text ?? null };
   const revision = findRevision(cache, namespace, hash);
   const policy = cache.policies
     .byIndex('namespace', namespace)

@@ -1,4 +1,4 @@
-/** The tests of a revision that began while a namespace was waiting for that revision, and that have not passed. The annotation `trial` stores them (order/trial.ts). */
+/** The tests of a revision that began while a namespace was waiting for that revision, and that have not passed. The annotation `trial` stores them (order/pending-tests.ts). */
 export interface PendingTests {
   /** The earliest wave that was waiting. */
   firstWave: number;
@@ -8,12 +8,12 @@ export interface PendingTests {
   kinds: readonly string[];
 }
 
-const MAX_TRIAL_LENGTH = 4096;
+const MAX_PENDING_TESTS_LENGTH = 4096;
 
 /** Parses `<first wave>/<waves>/<kinds>`, with commas in the lists. The annotation is untrusted, so a malformed value is ignored. */
-export function parseTrial(text = ''): PendingTests | undefined {
+export function parsePendingTests(text = ''): PendingTests | undefined {
   const [, first, waves = '', kinds = ''] =
-    /^(-?\d{1,7})\/([-\d,]*)\/([\w,-]*)$/.exec(text.slice(0, MAX_TRIAL_LENGTH)) ?? [];
+    /^(-?\d{1,7})\/([-\d,]*)\/([\w,-]*)$/.exec(text.slice(0, MAX_PENDING_TESTS_LENGTH)) ?? [];
   if (first === undefined) return undefined;
   const split = (list: string) => list.split(',').filter(Boolean);
   return {
@@ -23,6 +23,8 @@ export function parseTrial(text = ''): PendingTests | undefined {
   };
 }
 
-export function formatTrial(trial: PendingTests | undefined): string | undefined {
-  return trial && [trial.firstWave, trial.waves.join(), trial.kinds.join()].join('/');
+export function formatPendingTests(pendingTests: PendingTests | undefined): string | undefined {
+  return (
+    pendingTests && [pendingTests.firstWave, pendingTests.waves.join(), pendingTests.kinds.join()].join('/')
+  );
 }
