@@ -491,7 +491,7 @@ export class SimulatedCluster {
     const isDown = this.isApiServerDown || (this.traits.isFragile && wasDead !== undefined);
     if (this.plane.isIdle !== isIdle || this.plane.isDown !== isDown)
       this.plane = { ...this.plane, isIdle, isDown };
-    this.#updateObstacles(now);
+    this.#updateObstructions(now);
     for (let steps = 0; steps < 6 && this.plane !== this.#atRest && !this.#isStarting(now); steps += 1) {
       const next = step(this.plane, isBad);
       const isSame = (part: 'ownReport' | 'clusterReport') =>
@@ -514,7 +514,7 @@ export class SimulatedCluster {
     return dead.revision.hash;
   }
 
-  #updateObstacles(now: number): void {
+  #updateObstructions(now: number): void {
     const [cannotDrain, hasNoQuota] = [now < this.cannotDrainUntil, now < this.noQuotaUntil];
     if (cannotDrain !== (this.plane.cannotDrain ?? false) || hasNoQuota !== (this.plane.hasNoQuota ?? false))
       this.plane = { ...this.plane, cannotDrain, hasNoQuota };

@@ -2,17 +2,17 @@ import type { SimulatedCluster } from '../cluster.ts';
 import type { RolloutModel } from '../model.ts';
 import { Scenario } from '../scenario.ts';
 
-type Obstacle = [string, (cluster: SimulatedCluster, model: RolloutModel) => void];
+type Situation = [string, (cluster: SimulatedCluster, model: RolloutModel) => void];
 
-const SUSPENDED: Obstacle = ['is suspended', (cluster) => void (cluster.isSuspended = true)];
-const WAITING: Obstacle = [
+const SUSPENDED: Situation = ['is suspended', (cluster) => void (cluster.isSuspended = true)];
+const WAITING: Situation = [
   'waits for a dependency',
   (cluster, model) => {
     cluster.missingUntil = Infinity;
     model.changeValues(cluster, { changes: 1 });
   },
 ];
-const FAILING: Obstacle = [
+const FAILING: Situation = [
   'fails',
   (cluster, model) => {
     cluster.rejectsUntil = Infinity;

@@ -1,7 +1,7 @@
 import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
-import { findTesters, toCandidate } from '../../../operator/plan/order/testers.ts';
+import { findTesters, toTestRole } from '../../../operator/plan/order/testers.ts';
 import type { Observed, PlanSettings } from '../../../operator/plan/types.ts';
-import { describeObstacle } from '../../fleet/canary-wave.ts';
+import { describeMismatch } from '../../fleet/canary-wave.ts';
 import type { FleetForecast } from '../../fleet/forecast/fleet-state.ts';
 import { forecastImpact } from '../../fleet/forecast/forecast.ts';
 import { listNames } from '../../fleet/names.ts';
@@ -13,18 +13,18 @@ export function listUpToWave(wave: number, own: Observed, { all, settings }: Fle
   return all.filter(({ deployment }) => deployment.wave <= wave && getScope(deployment, settings) === scope);
 }
 
-/** Names the clusters that are closest to testing the revision of `own`, each with its obstacle. */
-export function describeObstacles(
+/** Names the clusters that are closest to testing the revision of `own`, each with its problem. */
+export function describeClosest(
   clusters: readonly Observed[],
   own: Observed,
   settings: PlanSettings,
 ): string {
-  const candidates = clusters.map((observed) => ({ ...toCandidate(deriveFacts(observed)), observed }));
-  const { cause, closest } = findTesters(candidates, toCandidate(deriveFacts(own)), Infinity);
+  const roles = clusters.map((observed) => ({ ...toTestRole(deriveFacts(observed)), observed }));
+  const { cause, closest } = findTesters(roles, toTestRole(deriveFacts(own)), Infinity);
   const described = closest.map((each) => {
     const { name, namespace } = each.observed.deployment;
-    const obstacle = cause ? describeObstacle(cause, each) : findReason(each.observed, settings);
-    return { namespace, name: obstacle ? `${name} (${obstacle})` : name };
+    const problem = cause ? describeMismatch(cause, each) : findReason(each.observed, settings);
+    return { namespace, name: problem ? `${name} (${problem})` : name };
   });
   return listNames(described, true);
 }

@@ -10,7 +10,7 @@ import { readFleet, type Fleet } from '../../fleet/read/read-fleet.ts';
 import {
   findUntestedClusters,
   isInWaves,
-  toEditCandidate,
+  toEditTestRole,
   warnAboutUntestedKinds,
 } from '../../fleet/warnings/wave-warnings.ts';
 
@@ -70,8 +70,7 @@ function warnAboutMove(
   if (warnings.length === 0) return [];
   const own = scope.find(({ deployment }) => deployment.key === key);
   const canaryWave = before?.canaryWave ?? Infinity;
-  if (own && !findTesters(scope.map(toEditCandidate), toEditCandidate(own), canaryWave).cause)
-    return warnings;
+  if (own && !findTesters(scope.map(toEditTestRole), toEditTestRole(own), canaryWave).cause) return warnings;
   return [
     `ClusterAuditPolicy "${to?.name ?? ''}": unlike "${from?.name ?? ''}", it has no canary wave, so its clusters can get an untested revision.`,
   ];

@@ -3,14 +3,14 @@ import { INJECTION_SELECTOR } from '../../../operator/plan/objects/injection-tar
 import { quoteShellWord } from '../../../text/escape.ts';
 import { listNames } from '../../fleet/names.ts';
 import type { Paragraph } from '../../output/paragraphs.ts';
-import type { Candidate, Survey } from './candidates.ts';
+import type { SurveyedCluster, Survey } from './survey.ts';
 import type { Folder } from './folder.ts';
 import { KUSTOMIZATION, type Enrolled } from './layout.ts';
 
 /** Gives each reason once, with the commands that label exactly those control planes. */
-export function describeLeftOut(left: readonly Candidate[], survey: Survey): Paragraph[] {
-  return [...Map.groupBy(left, ({ obstacle }) => obstacle)].flatMap(([obstacle = '', group]) => [
-    `${listNames(group, true, Infinity)}: ${obstacle}`,
+export function describeLeftOut(left: readonly SurveyedCluster[], survey: Survey): Paragraph[] {
+  return [...Map.groupBy(left, ({ exclusion }) => exclusion)].flatMap(([exclusion = '', group]) => [
+    `${listNames(group, true, Infinity)}: ${exclusion}`,
     ...listLabelTargets(group, survey).map((target) => ({
       command: `kubectl label kubeadmcontrolplane ${target} ${INJECTION_SELECTOR} --overwrite ${FLUX_SAFE_FLAG}`,
     })),
@@ -18,7 +18,10 @@ export function describeLeftOut(left: readonly Candidate[], survey: Survey): Par
 }
 
 /** The label stops the edits of a cluster on another delivery path, so `--all` must reach no other control plane. */
-function listLabelTargets(group: readonly Candidate[], { namespace, unlabelledCount }: Survey): string[] {
+function listLabelTargets(
+  group: readonly SurveyedCluster[],
+  { namespace, unlabelledCount }: Survey,
+): string[] {
   const planes = group.flatMap((each) => (each.planeToLabel ? { ...each, name: each.planeToLabel } : []));
   if (
     planes.length > 1 &&
@@ -30,8 +33,8 @@ function listLabelTargets(group: readonly Candidate[], { namespace, unlabelledCo
   );
 }
 
-export function describeNotes(added: readonly Candidate[], { policy }: Enrolled): string[] {
-  const describe = ({ note, runningHash }: Candidate) => {
+export function describeNotes(added: readonly SurveyedCluster[], { policy }: Enrolled): string[] {
+  const describe = ({ note, runningHash }: SurveyedCluster) => {
     if (runningHash === undefined) return note;
     const effect =
       runningHash === policy.content.accepted?.hash

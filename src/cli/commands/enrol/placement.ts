@@ -5,7 +5,7 @@ import { getString } from '../../../api/json.ts';
 import { KustomizationReader } from '../../input/kustomizations.ts';
 import { UsageError } from '../../io.ts';
 import { MANIFEST_NAME, traceBuild } from './build.ts';
-import type { Candidate } from './candidates.ts';
+import type { SurveyedCluster } from './survey.ts';
 import type { Folder } from './folder.ts';
 import { KUSTOMIZATION } from './layout.ts';
 
@@ -53,7 +53,7 @@ export function requireOutsideOtherFolder(folder: Folder): void {
 /** The user's kustomizations, in this folder or above it, must neither rename the new objects nor build them already. */
 export async function requireFittingBuilds(
   folder: Folder,
-  added: readonly Candidate[],
+  added: readonly SurveyedCluster[],
   policy: { name: string; namespaces: readonly string[] },
 ): Promise<void> {
   if (added.length === 0) return;

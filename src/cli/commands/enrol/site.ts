@@ -6,7 +6,7 @@ import { findOperator, locateOperator } from '../../fleet/read/operator.ts';
 import { readFleet } from '../../fleet/read/read-fleet.ts';
 import type { Session } from '../../fleet/read/session.ts';
 import { UsageError } from '../../io.ts';
-import type { Survey } from './candidates.ts';
+import type { Survey } from './survey.ts';
 import type { Site } from './staging.ts';
 
 /** Reads the operator and all namespaces, because the staging cluster can be outside the namespace that -n selects. */

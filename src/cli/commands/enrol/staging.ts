@@ -2,13 +2,13 @@ import { findCapiCluster } from '../../../operator/controllers/cluster/find-clus
 import type { ClusterStore } from '../../../operator/controllers/cluster-store.ts';
 import { INJECTED_KIND } from '../../../operator/plan/facts/kind.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
-import { findTesters, type Obstacle } from '../../../operator/plan/order/testers.ts';
+import { findTesters, type Mismatch } from '../../../operator/plan/order/testers.ts';
 import { formatKind } from '../../fleet/canary-wave.ts';
 import { listNames, MAX_NAMES } from '../../fleet/names.ts';
 import type { OperatorDeployment } from '../../fleet/read/operator-deployment.ts';
 import { findRolloutScope, findServingOperator } from '../../fleet/read/operator-settings.ts';
 import { UsageError } from '../../io.ts';
-import type { Candidate } from './candidates.ts';
+import type { SurveyedCluster } from './survey.ts';
 import { FIRST_WAVE, type Enrolled } from './layout.ts';
 
 /** This module finds the staging clusters that can test the folder's policy for the new clusters, in the folder or elsewhere in the fleet. */
@@ -23,7 +23,7 @@ export interface Site {
 interface Tester extends Pick<ClusterDeployment, 'key' | 'name' | 'namespace' | 'wave'> {
   hash?: string | undefined;
   isInFolder: boolean;
-  obstacle?: string | undefined;
+  problem?: string | undefined;
 }
 
 /**
@@ -32,7 +32,7 @@ interface Tester extends Pick<ClusterDeployment, 'key' | 'name' | 'namespace' | 
  * @throws UsageError if a new folder has no staging cluster at all, or if a cluster that --first has named cannot test the policy
  */
 export function checkStaging(
-  added: readonly Candidate[],
+  added: readonly SurveyedCluster[],
   first: ReadonlySet<string>,
   enrolled: Enrolled,
   site: Site,
@@ -46,20 +46,20 @@ export function checkStaging(
   });
   const groups = Map.groupBy(added, (each) => JSON.stringify(locate(each)));
   const results = [...groups.values()].map((group) => {
-    const [sample] = group as [Candidate];
+    const [sample] = group as [SurveyedCluster];
     const own = { ...locate(sample), hash: enrolled.policy.content.accepted?.hash };
     const judged = testers.map((tester) => {
       const { cause } = findTesters([{ ...tester, ...locate(tester) }], own, canaryWave);
-      const texts: Record<Obstacle, string> = {
+      const texts: Record<Mismatch, string> = {
         wave: `is in a wave after ${canaryWave}`,
         scope: 'is in another rollout scope',
         kind: `is of another kind (${formatKind(findKind(site, tester.key))})`,
         rules: 'has other rules, which a new folder can take with -f',
       };
-      const obstacle = cause === 'wave' ? texts.wave : (tester.obstacle ?? (cause && texts[cause]));
-      return { ...tester, obstacle };
+      const problem = cause === 'wave' ? texts.wave : (tester.problem ?? (cause && texts[cause]));
+      return { ...tester, problem };
     });
-    return { group, sample, judged, able: judged.filter(({ obstacle }) => obstacle === undefined) };
+    return { group, sample, judged, able: judged.filter(({ problem }) => problem === undefined) };
   });
   const unread = site.onlyNamespace && `You can read only namespace "${site.onlyNamespace}".`;
   const isTested = (key?: string) =>
@@ -73,7 +73,7 @@ export function checkStaging(
     throw new UsageError(
       [
         'no cluster could test the policy, so nothing was written.',
-        ...describeObstacles((results[0]?.judged ?? []).filter(({ key }) => key === (unable ?? key))),
+        ...describeProblems((results[0]?.judged ?? []).filter(({ key }) => key === (unable ?? key))),
         unread ?? [],
         'Among the clusters to enrol, name a staging cluster with --first. Otherwise production could be the first to try an edit.',
       ]
@@ -89,19 +89,19 @@ export function checkStaging(
       return `It is unknown whether a staging cluster of the same kind (${kind}) tests the policy for ${names}. ${unread} After the commit, "kubectl audit-policy status" shows whether one does.`;
     return [
       `${names} would never get the policy without a staging cluster of that kind (${kind}) that can test it, and there is none now.`,
-      ...describeObstacles(judged),
+      ...describeProblems(judged),
       `Enrol such a staging cluster with --first. Only if one of these clusters is not production, give it the annotation auditpolicy.dev/wave: "${canaryWave}" in its manifest instead.`,
     ].join(' ');
   });
 }
 
-function describeObstacles(testers: readonly Tester[]): string[] {
-  return testers.slice(0, MAX_NAMES).map(({ key, obstacle = '' }) => `${key} ${obstacle}.`);
+function describeProblems(testers: readonly Tester[]): string[] {
+  return testers.slice(0, MAX_NAMES).map(({ key, problem = '' }) => `${key} ${problem}.`);
 }
 
 /** The folder's manifests count instead of their live objects, because the commit replaces those. */
 function listTesters(
-  added: readonly Candidate[],
+  added: readonly SurveyedCluster[],
   first: ReadonlySet<string>,
   { deployments, policy }: Enrolled,
   site: Site,
@@ -109,16 +109,16 @@ function listTesters(
   const { cache, operators } = site;
   const { canaryWave = FIRST_WAVE } = policy;
   const folderHash = policy.content.accepted?.hash;
-  const inspect = (deployment: ClusterDeployment): Pick<Tester, 'hash' | 'obstacle'> => {
+  const inspect = (deployment: ClusterDeployment): Pick<Tester, 'hash' | 'problem'> => {
     const { auditPolicy = '', deleting, dryRun, key, namespace, paused } = deployment;
-    if (cache.targets.get(key) === undefined) return { obstacle: 'does not exist, or has no delivery path' };
+    if (cache.targets.get(key) === undefined) return { problem: 'does not exist, or has no delivery path' };
     if (deployments.has(key) && auditPolicy === policy.name) return { hash: folderHash };
     const used = cache.policies.get(`${namespace}/${auditPolicy}`);
-    if (used?.content.accepted === undefined) return { obstacle: 'has no valid policy' };
-    if (deleting || findCapiCluster(cache, key)?.deleting) return { obstacle: 'is being deleted' };
+    if (used?.content.accepted === undefined) return { problem: 'has no valid policy' };
+    if (deleting || findCapiCluster(cache, key)?.deleting) return { problem: 'is being deleted' };
     if (operators.length > 0 && !findServingOperator(operators, namespace))
-      return { obstacle: 'is not watched by the operator' };
-    return paused || dryRun || used.paused ? { obstacle: 'is paused' } : { hash: used.content.accepted.hash };
+      return { problem: 'is not watched by the operator' };
+    return paused || dryRun || used.paused ? { problem: 'is paused' } : { hash: used.content.accepted.hash };
   };
   const live = cache.deployments.list().filter(({ key }) => !deployments.has(key));
   return [

@@ -5,7 +5,7 @@ import { suggestWaitOrRepair } from '../../../operator/plan/reports/cluster/stal
 import { FIX_OR_TAKE_BACK } from '../../../operator/plan/reports/cluster/way-back.ts';
 import type { Paragraph } from '../../output/paragraphs.ts';
 import { describeActivity, describeProblem } from './activity.ts';
-import { describeObstacle, formatKind } from '../canary-wave.ts';
+import { describeMismatch, formatKind } from '../canary-wave.ts';
 import { listNames, MAX_NAMES, qualifyName } from '../names.ts';
 import { listNotes, type Explanation, type Layout } from './notes.ts';
 import { findRolloutScope } from '../read/operator-settings.ts';
@@ -80,12 +80,12 @@ function explainGroup(
   // The value is invalid, or the user may read only the reports. The operator's message has the steps for both.
   if (typeof canaryWave !== 'number')
     return { why: [`${untested}.`], next: listNotes(held, layout), last: [], testers: [] };
-  const candidates = fleet.flatMap((each) =>
+  const roles = fleet.flatMap((each) =>
     each.state === 'NoClusterDeployment' ? [] : placeInScope(each, layout),
   );
-  const { cause, closest, testers } = findTesters(candidates, placeInScope(first, layout), canaryWave);
-  const byObstacle = Map.groupBy(closest, (each) =>
-    cause ? describeObstacle(cause, each) : describeTester(each),
+  const { cause, closest, testers } = findTesters(roles, placeInScope(first, layout), canaryWave);
+  const byProblem = Map.groupBy(closest, (each) =>
+    cause ? describeMismatch(cause, each) : describeTester(each),
   );
   const wave = `wave ${canaryWave} or lower`;
   if (held.some(suspectsRevision)) {
@@ -117,7 +117,7 @@ function explainGroup(
   return {
     testers,
     why: [
-      ...[...byObstacle].slice(0, MAX_NAMES).map(([text, group]) => `${name(group)}: ${text}.`),
+      ...[...byProblem].slice(0, MAX_NAMES).map(([text, group]) => `${name(group)}: ${text}.`),
       cause === 'wave' ? `No listed cluster is in ${wave}.` : '',
       `${untested}, which is ${wave}.`,
     ],

@@ -6,7 +6,7 @@ import {
 import type { PlanSettings } from '../../../operator/plan/types.ts';
 import type { ClusterFacts } from '../../../operator/plan/facts/facts.ts';
 import { INVALID_CANARY_WAVE } from '../../../operator/plan/objects/audit-policy.ts';
-import { findTesters, toCandidate, type Candidate } from '../../../operator/plan/order/testers.ts';
+import { findTesters, toTestRole, type TestRole } from '../../../operator/plan/order/testers.ts';
 import { formatKind } from '../canary-wave.ts';
 import { listNames, nameClusters } from '../names.ts';
 
@@ -51,8 +51,8 @@ export function isInWaves({ controlPlane, deployment, isObserver }: ClusterFacts
   return Boolean(deployment.auditPolicy) && !isObserver && !controlPlane.isManaged;
 }
 
-export function toEditCandidate(facts: ClusterFacts): Candidate {
-  return { ...toCandidate(facts), policyName: facts.policy?.name };
+export function toEditTestRole(facts: ClusterFacts): TestRole {
+  return { ...toTestRole(facts), policyName: facts.policy?.name };
 }
 
 /** Returns the clusters of one rollout scope for which no cluster of the canary wave could test an edit. */
@@ -61,10 +61,10 @@ export function findUntestedClusters(clusters: readonly ClusterFacts[]): Cluster
     ({ deployment, isInstalled, policy: { canaryWave = Infinity } = {} }) =>
       isInstalled && deployment.wave > canaryWave && canaryWave !== INVALID_CANARY_WAVE,
   );
-  const candidates = clusters.map(toEditCandidate);
+  const roles = clusters.map(toEditTestRole);
   return groupAlike(later).flatMap((group) => {
     const [own] = group as [ClusterFacts];
-    const { cause } = findTesters(candidates, toEditCandidate(own), own.policy?.canaryWave ?? Infinity);
+    const { cause } = findTesters(roles, toEditTestRole(own), own.policy?.canaryWave ?? Infinity);
     return cause ? group : [];
   });
 }
@@ -73,13 +73,13 @@ export function warnAboutUntestedKinds(untested: readonly ClusterFacts[], isPart
   return groupAlike(untested).map((group) => {
     const [own] = group as [ClusterFacts];
     const { canaryWave = Infinity, name = '' } = own.policy ?? {};
-    return `${nameClusters(group)}: every edit of policy "${name}" would stall, because no cluster of this kind (${formatKind(toCandidate(own).kind)}) has that policy in wave ${canaryWave} or lower${isPartial ? ', unless one is in a namespace that was not checked' : ''}. Move a cluster there, or change annotation ${ANNOTATION_CANARY_WAVE}`;
+    return `${nameClusters(group)}: every edit of policy "${name}" would stall, because no cluster of this kind (${formatKind(toTestRole(own).kind)}) has that policy in wave ${canaryWave} or lower${isPartial ? ', unless one is in a namespace that was not checked' : ''}. Move a cluster there, or change annotation ${ANNOTATION_CANARY_WAVE}`;
   });
 }
 
 function groupAlike(clusters: readonly ClusterFacts[]): ClusterFacts[][] {
   const groups = Map.groupBy(clusters, (each) =>
-    [each.policy?.name, each.desired?.hash, each.policy?.canaryWave, toCandidate(each).kind].join(),
+    [each.policy?.name, each.desired?.hash, each.policy?.canaryWave, toTestRole(each).kind].join(),
   );
   return [...groups.values()];
 }

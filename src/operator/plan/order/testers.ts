@@ -1,9 +1,10 @@
 import type { ClusterFacts } from '../facts/facts.ts';
 import { findKind } from '../facts/kind.ts';
 
-export interface Candidate {
+/** What decides whether one cluster's update can test a revision for another cluster. */
+export interface TestRole {
   wave: number;
-  /** Equal for clusters that share their rollouts. Unset if all candidates do, or if the scope is unknown. */
+  /** Equal for clusters that share their rollouts. Unset if all clusters do, or if the scope is unknown. */
   scope?: string | undefined;
   /** Undefined while the cluster is not installed, and so may turn out to be of any kind. */
   kind?: string | undefined;
@@ -13,18 +14,19 @@ export interface Candidate {
   policyName?: string | undefined;
 }
 
-export type Obstacle = 'wave' | 'scope' | 'kind' | 'rules';
+/** The first respect in which no cluster matches the cluster that needs the proof. */
+export type Mismatch = 'wave' | 'scope' | 'kind' | 'rules';
 
 /**
- * Returns the candidates that can give `own` its proof (proof.ts), provided that they work. If there is none, `cause` says why.
+ * Returns the clusters that can give `own` its proof (proof.ts), provided that they work. If there is none, `cause` says why.
  * `closest` has the testers, or else the clusters of the canary wave that `cause` ruled out.
  */
-export function findTesters<T extends Candidate>(
-  candidates: readonly T[],
-  own: Omit<Candidate, 'wave'>,
+export function findTesters<T extends TestRole>(
+  roles: readonly T[],
+  own: Omit<TestRole, 'wave'>,
   canaryWave: number,
-): { testers: T[]; closest: T[]; cause?: Obstacle } {
-  const inWave = candidates.filter(({ wave }) => wave <= canaryWave);
+): { testers: T[]; closest: T[]; cause?: Mismatch } {
+  const inWave = roles.filter(({ wave }) => wave <= canaryWave);
   if (inWave.length === 0) return { testers: [], closest: [], cause: 'wave' };
   const inScope = inWave.filter(({ scope }) => scope === own.scope);
   if (inScope.length === 0) return { testers: [], closest: inWave, cause: 'scope' };
@@ -35,7 +37,7 @@ export function findTesters<T extends Candidate>(
   return testers.length === 0 ? { testers, closest: ofKind, cause: 'rules' } : { testers, closest: testers };
 }
 
-export function toCandidate(facts: ClusterFacts): Candidate {
+export function toTestRole(facts: ClusterFacts): TestRole {
   const kind = facts.isInstalled ? (findKind(facts) ?? '') : undefined;
   return { wave: facts.deployment.wave, kind, hash: facts.desired?.hash };
 }

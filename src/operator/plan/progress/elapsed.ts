@@ -113,8 +113,8 @@ function advanceDeadline(tick: Tick, updatedNodes: number): Pick<Timers, 'obstru
   const startedMs = findStepStart(tick);
   const obstructedMs = running.obstructedMs ?? monotonicMs;
   const isObstructed = signals.nodes === 'obstructed';
-  const isSameObstacle = isObstructed && updatedNodes === running.updatedNodes;
-  if (isSameObstacle) return { startedMs, obstructedMs };
+  const isSameObstruction = isObstructed && updatedNodes === running.updatedNodes;
+  if (isSameObstruction) return { startedMs, obstructedMs };
 
   // When an unrelated problem clears, extend the deadline by the time that was lost.
   const lostMs = monotonicMs - Math.max(obstructedMs, startedMs);

@@ -1,13 +1,9 @@
-import {
-  findTesters,
-  type Candidate,
-  type Obstacle,
-} from '../../../../../src/operator/plan/order/testers.ts';
+import { findTesters, type TestRole, type Mismatch } from '../../../../../src/operator/plan/order/testers.ts';
 
 const OWN = { scope: 'a', kind: 'kubeadm', hash: 'new' };
-const STAGING: Candidate = { ...OWN, wave: -1 };
+const STAGING: TestRole = { ...OWN, wave: -1 };
 
-test.each<[string, Partial<Candidate>, Obstacle | undefined]>([
+test.each<[string, Partial<TestRole>, Mismatch | undefined]>([
   ['is in the canary wave', {}, undefined],
   ['is in a later wave', { wave: 0 }, 'wave'],
   ['is in another rollout scope', { scope: 'b' }, 'scope'],
@@ -15,9 +11,9 @@ test.each<[string, Partial<Candidate>, Obstacle | undefined]>([
   ['has no kind yet', { kind: undefined }, undefined],
   ['has other rules', { hash: 'old', policyName: 'p' }, 'rules'],
 ])('a cluster that %s', (_, change, cause) => {
-  const candidate = { ...STAGING, ...change };
-  const found = findTesters([candidate], OWN, -1);
-  expect([found.cause, found.testers]).toEqual([cause, cause ? [] : [candidate]]);
+  const role = { ...STAGING, ...change };
+  const found = findTesters([role], OWN, -1);
+  expect([found.cause, found.testers]).toEqual([cause, cause ? [] : [role]]);
 });
 
 test('a copy of the same name can test future edits, whatever its rules are now', () => {
@@ -27,6 +23,6 @@ test('a copy of the same name can test future edits, whatever its rules are now'
 
 test('the cause is that of the clusters that come closest', () => {
   const stale = { ...STAGING, hash: 'old' };
-  const candidates = [{ ...STAGING, scope: 'b' }, { ...STAGING, kind: 'k0s' }, stale];
-  expect(findTesters(candidates, OWN, -1)).toEqual({ testers: [], closest: [stale], cause: 'rules' });
+  const roles = [{ ...STAGING, scope: 'b' }, { ...STAGING, kind: 'k0s' }, stale];
+  expect(findTesters(roles, OWN, -1)).toEqual({ testers: [], closest: [stale], cause: 'rules' });
 });

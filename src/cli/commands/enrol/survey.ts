@@ -29,22 +29,22 @@ interface MissingPath {
 }
 
 /** A Cluster without a ClusterDeployment, under the name that its ClusterDeployment must have. */
-export interface Candidate {
+export interface SurveyedCluster {
   key: string;
   name: string;
   namespace: string;
   /** Why the cluster is left out, and the next step. */
-  obstacle: string | undefined;
+  exclusion: string | undefined;
   /** What the policy would do to the cluster's own audit settings. */
   note: string | undefined;
-  /** The KubeadmControlPlane whose missing label is the obstacle. */
+  /** The KubeadmControlPlane whose missing label is the cause of the exclusion. */
   planeToLabel: string | undefined;
   /** The revision that an earlier ClusterDeployment has left behind. */
   runningHash: string | undefined;
 }
 
 export interface Survey {
-  candidates: Candidate[];
+  clusters: SurveyedCluster[];
   cache: ClusterStore;
   /** Undefined if all namespaces were read. */
   namespace: string | undefined;
@@ -53,7 +53,7 @@ export interface Survey {
 }
 
 /** Reads the fleet with one list request for each kind. */
-export async function findCandidates(
+export async function surveyClusters(
   session: Session,
   options: ScopeOptions & { flux?: boolean },
 ): Promise<Survey> {
@@ -76,7 +76,7 @@ export async function findCandidates(
   const planes = new Map(
     (await Promise.all([...kinds].map((kind) => listControlPlanes(session, kind, namespace)))).flat(),
   );
-  const candidates = found.map((each) => {
+  const clusters = found.map((each) => {
     const { cluster, target = cluster } = each;
     const plane = planes.get(
       [cluster.controlPlane?.kind, cluster.namespace, cluster.controlPlane?.name].join('/'),
@@ -92,14 +92,14 @@ export async function findCandidates(
       key: target.key,
       name: target.name,
       namespace: target.namespace,
-      obstacle: path?.message ?? describeDanger(each, plane),
+      exclusion: path?.message ?? describeDanger(each, plane),
       planeToLabel: path?.needsLabel ? cluster.controlPlane?.name : undefined,
       runningHash: each.target?.policyRef?.hash,
       note: describeOwnSettings(each, plane),
     };
   });
   return {
-    candidates: candidates.sort((a, b) => (a.key < b.key ? -1 : 1)),
+    clusters: clusters.sort((a, b) => (a.key < b.key ? -1 : 1)),
     cache,
     namespace,
     unlabelledCount: [...planes.keys()].filter((key) => {
