@@ -3,8 +3,8 @@ import { at } from '../../../api/json.ts';
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../../api/kinds.ts';
 import { readClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { findGitOpsOwner } from '../../../operator/plan/objects/gitops-owner.ts';
-import type { LiveObjects } from '../../fleet/forecast/live-objects.ts';
-import { listNames } from '../../fleet/names.ts';
+import type { LiveObjects } from './live-objects.ts';
+import { listNames } from '../names.ts';
 import type { Manifests } from '../../input/manifests.ts';
 import { isPrunedBy } from './pruning.ts';
 

@@ -4,15 +4,10 @@ import { deriveFacts, type ClusterFacts } from '../../../operator/plan/facts/fac
 import { findTesters } from '../../../operator/plan/order/testers.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { warnAboutReferenceWithoutProof } from '../../../operator/webhook/settings-review.ts';
-import type { EditImpact } from '../../fleet/forecast/forecast.ts';
-import type { ChangedReference } from '../../fleet/forecast/overlay.ts';
-import { readFleet, type Fleet } from '../../fleet/read/read-fleet.ts';
-import {
-  findUntestedClusters,
-  isInWaves,
-  toEditTestRole,
-  warnAboutUntestedKinds,
-} from '../../fleet/warnings/wave-warnings.ts';
+import type { EditImpact } from './forecast.ts';
+import type { ChangedReference } from './overlay.ts';
+import { readFleet, type Fleet } from '../read/read-fleet.ts';
+import { findUntestedClusters, isInWaves, toEditTestRole, warnAboutUntestedKinds } from './wave-warnings.ts';
 
 interface Commit {
   /** The clusters before the files were applied to the fleet. */

@@ -6,12 +6,12 @@ import { findNeededProof } from '../../../operator/plan/order/proof-wait.ts';
 import { isHeldBack } from '../../../operator/plan/order/standing.ts';
 import { findTesters, toTestRole, type TestRole } from '../../../operator/plan/order/testers.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
-import { formatKind } from '../../fleet/canary-wave.ts';
-import type { FleetForecast } from '../../fleet/forecast/fleet-state.ts';
-import type { ProofForecast } from '../../fleet/forecast/forecast.ts';
-import { getScope } from '../../fleet/warnings/wave-warnings.ts';
+import { formatKind } from '../canary-wave.ts';
+import type { FleetForecast } from './fleet-state.ts';
+import type { ProofForecast } from './forecast.ts';
+import { getScope } from './wave-warnings.ts';
 import { describeClosest, listUpToWave } from './earlier-waves.ts';
-import { nameClusters } from '../../fleet/names.ts';
+import { nameClusters } from '../names.ts';
 
 /**
  * Forecasts the operator's rule of the canary wave (plan/order/proof.ts).

@@ -1,16 +1,13 @@
-import { observeInFleet } from '../../fleet/forecast/fleet-state.ts';
-import { forecastEditImpact, type EditImpact } from '../../fleet/forecast/forecast.ts';
-import type { OperatorDeployment } from '../../fleet/read/operator-deployment.ts';
-import {
-  findServingOperator,
-  resolveSettings,
-  type OperatorSettings,
-} from '../../fleet/read/operator-settings.ts';
-import type { Fleet } from '../../fleet/read/read-fleet.ts';
+import { observeInFleet } from './fleet-state.ts';
+import { forecastEditImpact, type EditImpact } from './forecast.ts';
+import type { OperatorDeployment } from '../read/operator-deployment.ts';
+import { findServingOperator, resolveSettings, type OperatorSettings } from '../read/operator-settings.ts';
+import type { Fleet } from '../read/read-fleet.ts';
 import type { AssumedVersionOption } from '../../input/options.ts';
 import { warnAboutOrder } from './first-wave.ts';
-import type { SettingsByNamespace } from './order.ts';
 import { forecastProof } from './proof.ts';
+
+export type SettingsByNamespace = ReadonlyMap<string, OperatorSettings>;
 
 /** Forecasts each cluster with the settings of the operator that serves its namespace. */
 export async function forecastClusters(

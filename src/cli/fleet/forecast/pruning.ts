@@ -2,8 +2,8 @@ import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../../api/kinds.
 import { readClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { findApplier, readGitOpsOwner } from '../../../operator/plan/objects/gitops-owner.ts';
 import { getAnnotation, getLabel } from '../../../operator/plan/objects/object-meta.ts';
-import type { LiveObjects } from '../../fleet/forecast/live-objects.ts';
-import { listNames } from '../../fleet/names.ts';
+import type { LiveObjects } from './live-objects.ts';
+import { listNames } from '../names.ts';
 import type { Manifests } from '../../input/manifests.ts';
 
 const PRUNING_MANAGER = /^(?:kustomize-controller$|argocd-)/;

@@ -1,11 +1,11 @@
 import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
 import { findTesters, toTestRole } from '../../../operator/plan/order/testers.ts';
 import type { Observed, PlanSettings } from '../../../operator/plan/types.ts';
-import { describeMismatch } from '../../fleet/canary-wave.ts';
-import type { FleetForecast } from '../../fleet/forecast/fleet-state.ts';
-import { forecastImpact } from '../../fleet/forecast/forecast.ts';
-import { listNames } from '../../fleet/names.ts';
-import { getScope } from '../../fleet/warnings/wave-warnings.ts';
+import { describeMismatch } from '../canary-wave.ts';
+import type { FleetForecast } from './fleet-state.ts';
+import { forecastImpact } from './forecast.ts';
+import { listNames } from '../names.ts';
+import { getScope } from './wave-warnings.ts';
 
 /** Returns the clusters up to this wave whose rollouts are ordered together with those of `own`. */
 export function listUpToWave(wave: number, own: Observed, { all, settings }: FleetForecast): Observed[] {

@@ -6,11 +6,11 @@ import type { RevisionSummary } from '../../../operator/plan/order/summary.ts';
 import { isUnauditedSinceCreation } from '../../../operator/plan/order/unaudited.ts';
 import { assessCluster } from '../../../operator/plan/progress/assess.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
-import type { FleetForecast } from '../../fleet/forecast/fleet-state.ts';
-import type { OperatorSettings } from '../../fleet/read/operator-settings.ts';
-import { PROOF_ADVICE, warnAboutMissingPolicies } from '../../fleet/warnings/wave-warnings.ts';
+import type { FleetForecast } from './fleet-state.ts';
+import type { OperatorSettings } from '../read/operator-settings.ts';
+import { PROOF_ADVICE, warnAboutMissingPolicies } from './wave-warnings.ts';
 import { describeClosest, listUpToWave } from './earlier-waves.ts';
-import { nameClusters } from '../../fleet/names.ts';
+import { nameClusters } from '../names.ts';
 
 /**
  * Warns if a later wave would be the first to try a revision, or would wait for a first wave that cannot take it.
