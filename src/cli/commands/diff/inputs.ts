@@ -1,6 +1,7 @@
 import { isObject } from '../../../api/json.ts';
 import { quoteShellWord } from '../../../text/escape.ts';
 import { formatList } from '../../../text/format.ts';
+import type { CommitOptions } from '../../fleet/forecast/commit.ts';
 import { MAX_NAMES } from '../../fleet/names.ts';
 import { findFileBuilders, findFolderBuilders, type Builders } from '../../input/builders.ts';
 import { readInputs, type Input } from '../../input/files.ts';
@@ -8,12 +9,12 @@ import { buildKustomization } from '../../input/kustomize.ts';
 import { requireQuotedMetadata } from '../../input/unquoted.ts';
 import type { Io } from '../../io.ts';
 
-export interface DiffInputs {
+interface DiffInputs {
   inputs: Input[];
   /** Says that kustomize would apply something other than the inputs. */
   warnings: string[];
-  /** Set for -k. A `part` is included by another kustomization, which may have more objects. */
-  folder?: 'whole' | 'part';
+  /** Set for -k. */
+  folder?: CommitOptions['folder'];
 }
 
 const RELEVANT_TEXT = /ClusterAuditPolicy|ClusterDeployment|HelmRelease|auditpolicy\.dev\//;

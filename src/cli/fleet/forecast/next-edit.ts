@@ -9,7 +9,7 @@ import type { ChangedReference } from './overlay.ts';
 import { readFleet, type Fleet } from '../read/read-fleet.ts';
 import { findUntestedClusters, isInWaves, toEditTestRole, warnAboutUntestedKinds } from './wave-warnings.ts';
 
-interface Commit {
+interface AppliedCommit {
   /** The clusters before the files were applied to the fleet. */
   before: readonly Observed[];
   pruned: ReadonlySet<string>;
@@ -20,7 +20,7 @@ interface Commit {
 }
 
 /** Warns if a commit takes the canary wave from a cluster, so that its next edit would stall or be untested. */
-export async function warnAboutNextEdit(fleet: Fleet, commit: Commit): Promise<string[]> {
+export async function warnAboutNextEdit(fleet: Fleet, commit: AppliedCommit): Promise<string[]> {
   const { getScope, impacts, moved, pruned } = commit;
   const whole =
     fleet.namespace === undefined
