@@ -13,16 +13,16 @@ import type { Site } from './staging.ts';
 export async function readSite(session: Session, { cache, namespace }: Survey): Promise<Site> {
   const location = locateOperator({ operatorName: FIELD_MANAGER });
   const { deployments: operators } = await findOperator(session, location);
-  if (namespace === undefined) return { cache, onlyNamespace: undefined, operators };
+  const site = { cache, nowMs: session.clock.now(), onlyNamespace: undefined, operators };
+  if (namespace === undefined) return site;
   try {
     const all = await readFleet(session, { namespace: undefined, isReadOnly: true });
-    if (!all.areClustersHidden && !all.areControlPlanesHidden)
-      return { cache: all.cache, onlyNamespace: undefined, operators };
+    if (!all.areClustersHidden && !all.areControlPlanesHidden) return { ...site, cache: all.cache };
   } catch (error) {
     // A tenant cannot list other namespaces.
     if (!(error instanceof UsageError)) throw error;
   }
-  return { cache, onlyNamespace: namespace, operators };
+  return { ...site, onlyNamespace: namespace };
 }
 
 /** Returns the namespaces that do not exist or are being deleted. A namespace that the user cannot read is not among them. */

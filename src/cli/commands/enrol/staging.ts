@@ -1,9 +1,12 @@
 import { findCapiCluster } from '../../../operator/controllers/cluster/find-cluster.ts';
+import { observeDeployment } from '../../../operator/controllers/cluster/observe.ts';
 import type { ClusterStore } from '../../../operator/controllers/cluster-store.ts';
-import { INJECTED_KIND } from '../../../operator/plan/facts/kind.ts';
+import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
+import { findKind } from '../../../operator/plan/facts/kind.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { findTesters, type Mismatch } from '../../../operator/plan/order/testers.ts';
 import { formatKind } from '../../fleet/canary-wave.ts';
+import { findStagingProblem, type StagingProblem } from '../../fleet/forecast/staging.ts';
 import { listNames, MAX_NAMES } from '../../fleet/names.ts';
 import type { OperatorDeployment } from '../../fleet/read/operator-deployment.ts';
 import { findRolloutScope, findServingOperator } from '../../fleet/read/operator-settings.ts';
@@ -15,6 +18,7 @@ import { FIRST_WAVE, type Enrolled } from './layout.ts';
 
 export interface Site {
   cache: ClusterStore;
+  nowMs: number;
   /** Set if the user can read only this namespace. */
   onlyNamespace: string | undefined;
   operators: readonly OperatorDeployment[];
@@ -25,6 +29,17 @@ interface Tester extends Pick<ClusterDeployment, 'key' | 'name' | 'namespace' | 
   isInFolder: boolean;
   problem?: string | undefined;
 }
+
+const PROBLEMS: Readonly<Record<StagingProblem, string>> = {
+  noReference: 'has no valid policy',
+  observer: 'has not opted in to rollouts',
+  managed: 'has a managed control plane',
+  noTarget: 'does not exist, or has no delivery path',
+  noValidPolicy: 'has no valid policy',
+  deleting: 'is being deleted',
+  paused: 'is paused',
+  needsUser: 'needs manual action',
+};
 
 /**
  * Returns the warnings about the clusters that have no staging cluster in the folder.
@@ -41,7 +56,8 @@ export function checkStaging(
   if (canaryWave === undefined) return [];
   const testers = listTesters(added, first, enrolled, site);
   const locate = ({ key, namespace }: { key: string; namespace: string }) => ({
-    kind: findKind(site, key) ?? '',
+    kind:
+      findKind({ target: site.cache.targets.get(key), capiCluster: findCapiCluster(site.cache, key) }) ?? '',
     scope: findRolloutScope(site.operators, namespace),
   });
   const groups = Map.groupBy(added, (each) => JSON.stringify(locate(each)));
@@ -53,7 +69,7 @@ export function checkStaging(
       const texts: Record<Mismatch, string> = {
         wave: `is in a wave after ${canaryWave}`,
         scope: 'is in another rollout scope',
-        kind: `is of another kind (${formatKind(findKind(site, tester.key))})`,
+        kind: `is of another kind (${formatKind(locate(tester).kind)})`,
         rules: 'has other rules, which a new folder can take with -f',
       };
       const problem = cause === 'wave' ? texts.wave : (tester.problem ?? (cause && texts[cause]));
@@ -82,7 +98,7 @@ export function checkStaging(
     );
   return results.flatMap(({ able, group, judged, sample }) => {
     if (able.some(({ isInFolder }) => isInFolder)) return [];
-    const [names, kind] = [listNames(group, true), formatKind(findKind(site, sample.key))];
+    const [names, kind] = [listNames(group, true), formatKind(locate(sample).kind)];
     if (able.length > 0)
       return `${names} will get only the rules that have passed on ${listNames(able, true)}, with the soak time that applies there. That is outside this folder, so make each edit of "${name}" in the policy there too.`;
     if (unread)
@@ -106,19 +122,20 @@ function listTesters(
   { deployments, policy }: Enrolled,
   site: Site,
 ): Tester[] {
-  const { cache, operators } = site;
+  const { cache, nowMs, operators } = site;
   const { canaryWave = FIRST_WAVE } = policy;
   const folderHash = policy.content.accepted?.hash;
+  // A pause or a hold of the folder's policy also stops the clusters that wait for the test.
+  const runningPolicy = { ...policy, paused: false, propagation: 'Immediate' as const };
   const inspect = (deployment: ClusterDeployment): Pick<Tester, 'hash' | 'problem'> => {
-    const { auditPolicy = '', deleting, dryRun, key, namespace, paused } = deployment;
-    if (cache.targets.get(key) === undefined) return { problem: 'does not exist, or has no delivery path' };
-    if (deployments.has(key) && auditPolicy === policy.name) return { hash: folderHash };
-    const used = cache.policies.get(`${namespace}/${auditPolicy}`);
-    if (used?.content.accepted === undefined) return { problem: 'has no valid policy' };
-    if (deleting || findCapiCluster(cache, key)?.deleting) return { problem: 'is being deleted' };
-    if (operators.length > 0 && !findServingOperator(operators, namespace))
-      return { problem: 'is not watched by the operator' };
-    return paused || dryRun || used.paused ? { problem: 'is paused' } : { hash: used.content.accepted.hash };
+    const { auditPolicy, key, namespace } = deployment;
+    const hasFolderPolicy = deployments.has(key) && auditPolicy === policy.name;
+    const observed = observeDeployment(cache, deployment, nowMs);
+    const facts = deriveFacts(hasFolderPolicy ? { ...observed, policy: runningPolicy } : observed);
+    const problem = findStagingProblem(facts);
+    if (problem !== undefined) return { problem: PROBLEMS[problem] };
+    const isWatched = hasFolderPolicy || operators.length === 0 || findServingOperator(operators, namespace);
+    return isWatched ? { hash: facts.desired?.hash } : { problem: 'is not watched by the operator' };
   };
   const live = cache.deployments.list().filter(({ key }) => !deployments.has(key));
   return [
@@ -129,8 +146,4 @@ function listTesters(
       .filter(({ key, wave }) => wave <= canaryWave || first.has(key))
       .map((each) => ({ ...each, isInFolder: deployments.has(each.key), ...inspect(each) })),
   ];
-}
-
-function findKind({ cache }: Site, key: string): string | undefined {
-  return cache.targets.get(key)?.injection ? INJECTED_KIND : findCapiCluster(cache, key)?.controlPlane?.kind;
 }

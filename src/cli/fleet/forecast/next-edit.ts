@@ -7,7 +7,8 @@ import { warnAboutReferenceWithoutProof } from '../../../operator/webhook/settin
 import type { EditImpact } from './forecast.ts';
 import type { ChangedReference } from './overlay.ts';
 import { readFleet, type Fleet } from '../read/read-fleet.ts';
-import { findUntestedClusters, isInWaves, toEditTestRole, warnAboutUntestedKinds } from './wave-warnings.ts';
+import { findUntestedClusters, toEditTestRole, warnAboutUntestedKinds } from './wave-warnings.ts';
+import { isInWaves } from './staging.ts';
 
 interface AppliedCommit {
   /** The clusters before the files were applied to the fleet. */

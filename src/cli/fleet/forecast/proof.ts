@@ -3,12 +3,12 @@ import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
 import { INVALID_CANARY_WAVE } from '../../../operator/plan/objects/audit-policy.ts';
 import type { FleetMember } from '../../../operator/plan/order/member.ts';
 import { findNeededProof } from '../../../operator/plan/order/proof-wait.ts';
-import { isHeldBack } from '../../../operator/plan/order/standing.ts';
 import { findTesters, toTestRole, type TestRole } from '../../../operator/plan/order/testers.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { formatKind } from '../canary-wave.ts';
 import type { FleetForecast } from './fleet-state.ts';
 import type { ProofForecast } from './forecast.ts';
+import { findStagingProblem } from './staging.ts';
 import { getScope } from './wave-warnings.ts';
 import { describeClosest, listUpToWave } from './earlier-waves.ts';
 import { nameClusters } from '../names.ts';
@@ -58,16 +58,12 @@ export function forecastProof(
 
 /** Returns undefined unless the cluster would start without a user. A forced cluster of any wave counts for its canary wave. */
 function toStartingTestRole(observed: Observed, forecast: FleetForecast): TestRole | undefined {
-  const { index, needUser, settings } = forecast;
-  const { deployment, now, policy, target } = observed;
-  const member = index.getMember(deployment.key);
-  if (member === undefined) {
-    const facts = deriveFacts(observed);
-    const isNew = now - (target?.createdMs ?? -Infinity) < settings.rollDeadlineMs;
-    return isNew && !facts.isInstalled && !isHeldBack(facts) ? toTestRole(facts) : undefined;
-  }
-  const { canaryWave = Infinity, desired, key, kind, reservation, wave } = member;
-  if (needUser.has(key) || (reservation !== 'active' && reservation !== 'delayed')) return undefined;
+  const facts = deriveFacts(observed);
+  if (findStagingProblem(facts, forecast)) return undefined;
+  const { deployment, policy } = observed;
+  const member = forecast.index.getMember(deployment.key);
+  if (member === undefined) return toTestRole(facts);
+  const { canaryWave = Infinity, desired, kind, wave } = member;
   const isForced = [deployment.changeNow, policy?.changeNow].includes(desired);
   return { wave: isForced ? Math.min(wave, canaryWave) : wave, kind, hash: desired };
 }

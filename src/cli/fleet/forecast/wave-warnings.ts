@@ -47,10 +47,6 @@ export function warnAboutMissingPolicies(
   );
 }
 
-export function isInWaves({ controlPlane, deployment, isObserver }: ClusterFacts): boolean {
-  return Boolean(deployment.auditPolicy) && !isObserver && !controlPlane.isManaged;
-}
-
 export function toEditTestRole(facts: ClusterFacts): TestRole {
   return { ...toTestRole(facts), policyName: facts.policy?.name };
 }

@@ -9,7 +9,7 @@ import type { Observed } from '../types.ts';
  * https://github.com/vmware-tanzu/velero/blob/v1.18.2/pkg/cmd/server/config/config.go#L107
  */
 
-type Objects = Partial<Observed>;
+export type Objects = Partial<Observed>;
 
 /** Reports whether the cluster is older than its objects. This stays true after the restore has finished. */
 export function isRestored(observed: Objects): boolean {
