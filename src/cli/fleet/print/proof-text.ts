@@ -88,26 +88,8 @@ function explainGroup(
     cause ? describeMismatch(cause, each) : describeTester(each),
   );
   const wave = `wave ${canaryWave} or lower`;
-  if (held.some(suspectsRevision)) {
-    const suspects = testers.filter(({ changes, ok }) => !ok && changes[0]?.hash === policy?.hash);
-    const isVisible = suspects.length > 0;
-    return {
-      testers: suspects,
-      why: [
-        isVisible
-          ? `${name(suspects)}: not working with this revision, so the revision may be the cause.`
-          : '',
-        `${untested}, which is ${wave}.`,
-      ],
-      next: isVisible
-        ? [
-            ...listNotes(suspects.map(omitWayBack), layout),
-            `${suggestWaitOrRepair(`${suspects.length > 1 ? 'one of ' : ''}${name(suspects)}`)} Otherwise, revert the edit.`,
-          ]
-        : listNotes(held, layout),
-      last: [],
-    };
-  }
+  if (held.some(suspectsRevision))
+    return { ...explainSuspects(held, testers, `${untested}, which is ${wave}.`, layout), last: [] };
   const ofKind = cause === 'rules' ? closest : testers;
   const anyOfKind = `${ofKind.length > 1 ? 'one of ' : ''}${name(ofKind)}`;
   // Other rules would take staging away from the policy that it tests now.
@@ -137,6 +119,25 @@ function explainGroup(
         : '',
     ],
     last: suggestForce(first, layout),
+  };
+}
+
+function explainSuspects(
+  held: readonly ClusterState[],
+  testers: readonly ClusterState[],
+  untested: string,
+  layout: Layout,
+): Explanation & { testers: readonly ClusterState[] } {
+  const suspects = testers.filter(({ changes, ok }) => !ok && changes[0]?.hash === held[0]?.policy?.hash);
+  if (suspects.length === 0) return { testers: [], why: [untested], next: listNotes(held, layout) };
+  const names = listNames(suspects, layout.isAcrossNamespaces);
+  return {
+    testers: suspects,
+    why: [`${names}: not working with this revision, so the revision may be the cause.`, untested],
+    next: [
+      ...listNotes(suspects.map(omitWayBack), layout),
+      `${suggestWaitOrRepair(`${suspects.length > 1 ? 'one of ' : ''}${names}`)} Otherwise, revert the edit.`,
+    ],
   };
 }
 

@@ -74,14 +74,19 @@ export function getRolloutProgress(cluster: Assessment): RolloutProgress {
     ...readReportedWait(findReportedCondition(cluster)),
     changes: changes.map(toPastChange),
   };
-  if (deployed === undefined) return facts;
-  const mount = checkPolicyMounted(controlPlane, deployed.hash);
+  return deployed === undefined
+    ? facts
+    : { ...facts, ...findDeployedProgress(cluster, deployed.hash, state) };
+}
+
+function findDeployedProgress(cluster: Assessment, hash: string, state: Phase): Partial<RolloutProgress> {
+  const { controlPlane, rollout, target } = cluster;
+  const mount = checkPolicyMounted(controlPlane, hash);
   const consumed =
     mount === 'unknown' ? PROGRESS_BY_PHASE[rollout.phase].consumed : mount === 'reads' ? 'yes' : 'no';
   const rolledOut =
     target?.flux.suspended && state !== 'done' ? 'unknown' : PROGRESS_BY_PHASE[state].rolledOut;
   return {
-    ...facts,
     ...(consumed === 'no' && isFinished(state) && { running: UNKNOWN_REVISION }),
     consumed,
     rolledOut: consumed === 'no' ? 'no' : rolledOut,
