@@ -7,7 +7,7 @@ import { toMatchable } from '../matchable.ts';
 import { matchesUser, type UnauthenticatedRequests } from '../unauthenticated.ts';
 
 /** A rule that can match a class of requests without a login. */
-interface Candidate {
+interface IndexedRule {
   decision: Decision;
   condition: RequestCondition;
   isLost: boolean;
@@ -17,10 +17,10 @@ interface Candidate {
 export class UnauthenticatedSearch {
   readonly requests: UnauthenticatedRequests;
   /** The rules (-1: no rule) that lose such a request if one reaches them. */
-  readonly losingRules: ReadonlyMap<number, Candidate>;
+  readonly losingRules: ReadonlyMap<number, IndexedRule>;
   readonly #solver: Solver;
-  readonly #rules: readonly Candidate[];
-  readonly #previous: readonly Candidate[] | undefined;
+  readonly #rules: readonly IndexedRule[];
+  readonly #previous: readonly IndexedRule[] | undefined;
 
   constructor(requests: UnauthenticatedRequests, solver: Solver, policy: AuditPolicy, before?: AuditPolicy) {
     this.requests = requests;
@@ -40,7 +40,7 @@ export class UnauthenticatedSearch {
     const { pattern, request } = this.requests;
     const recorded = request.user === null || hasNoEvent(own.decision, 'long') ? [] : LONG_RUNNING;
     const origins = this.#previous?.filter(({ isLost }) => !isLost) ?? [undefined];
-    return findFirst<Candidate | undefined, RequestAttributes>(origins, (origin) => {
+    return findFirst<IndexedRule | undefined, RequestAttributes>(origins, (origin) => {
       if (solver.isExhausted) return 'undecided';
       if (origin && solver.rulesOut(own.condition, origin.condition)) return undefined;
       const earlier = [
@@ -73,7 +73,7 @@ export class UnauthenticatedSearch {
     });
   }
 
-  #listCandidates(policy: AuditPolicy): Candidate[] {
+  #listCandidates(policy: AuditPolicy): IndexedRule[] {
     const { request } = this.requests;
     const { byRule, noMatch } = listDecisions(policy);
     return [...(policy.rules ?? []), { level: 'None' }].flatMap((written, index) => {
@@ -89,6 +89,6 @@ export class UnauthenticatedSearch {
   }
 }
 
-function listEarlier(rule: Candidate, rules: readonly Candidate[] = []): Candidate[] {
+function listEarlier(rule: IndexedRule, rules: readonly IndexedRule[] = []): IndexedRule[] {
   return rules.slice(0, rules.indexOf(rule));
 }
