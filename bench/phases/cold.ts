@@ -59,7 +59,7 @@ export async function measureColdOperator(bench: Bench, fleet: Fleet): Promise<C
     nodeFlags:
       options.cpuProf === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${resolve(options.cpuProf)}`],
     // Measure the operator itself, not the time spent waiting for Flux.
-    managerFlags: ['--max-concurrent-changes', '0'],
+    managerFlags: ['--max-concurrent-changes', '0', '--canary=false'],
   });
   try {
     const { first, last } = await readiness.all(async () => {

@@ -31,21 +31,17 @@ async function createTenant() {
 }
 
 test.each([
-  ['--rollout-scope=fleet', ['ChangeQueued', 'Succeeded'], 0],
-  ['--rollout-scope=namespace', ['Succeeded', 'Succeeded'], 0],
-  ['--max-concurrent-changes=0', ['Succeeded', 'Succeeded'], 1],
-])(
-  'with manager %s, the clusters in two namespaces report the reasons %j, and %d warnings are logged',
-  async (option, reasons, warnings) => {
-    const tenants = await Promise.all([createTenant(), createTenant()]);
-    const namespaces = tenants.map(({ namespace }) => `--watch-namespace=${namespace}`);
-    const env = { AUDIT_POLICY_KUBECONFIG: sharedKubeconfig() };
-    manager = new Program(program, ['manager', option, ...namespaces], env);
-    await eventually(async () => {
-      const clusters = await Promise.all(tenants.map((each) => each.deployment('c')));
-      expect(clusters.map((each) => dig(each, 'status', 'conditions', 0, 'reason')).sort()).toEqual(reasons);
-    });
-    const found = manager.log().filter(({ msg }) => msg.includes('disables the canary'));
-    expect(found.map(({ level }) => level)).toEqual(Array(warnings).fill('warn'));
-  },
-);
+  ['--rollout-scope=fleet', ['ChangeQueued', 'Succeeded']],
+  ['--rollout-scope=namespace', ['Succeeded', 'Succeeded']],
+  ['--max-concurrent-changes=0', ['ChangeQueued', 'Succeeded']],
+  ['--canary=false', ['Succeeded', 'Succeeded']],
+])('with manager %s, the clusters in two namespaces report the reasons %j', async (option, reasons) => {
+  const tenants = await Promise.all([createTenant(), createTenant()]);
+  const namespaces = tenants.map(({ namespace }) => `--watch-namespace=${namespace}`);
+  const env = { AUDIT_POLICY_KUBECONFIG: sharedKubeconfig() };
+  manager = new Program(program, ['manager', option, ...namespaces], env);
+  await eventually(async () => {
+    const clusters = await Promise.all(tenants.map((each) => each.deployment('c')));
+    expect(clusters.map((each) => dig(each, 'status', 'conditions', 0, 'reason')).sort()).toEqual(reasons);
+  });
+});

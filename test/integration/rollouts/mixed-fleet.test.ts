@@ -32,7 +32,7 @@ const shapes = new Map<string, Shape>(
 
 test('one policy reaches 40 clusters of five kinds, each cluster reports its result, and the operator goes idle', async () => {
   const s = await Scenario.startWithoutFlux('trial', {
-    settings: { pollIntervalMs: 300, maxConcurrentChanges: 0 },
+    settings: { pollIntervalMs: 300, maxConcurrentChanges: 0, canary: false },
     countIntervalMs: 100,
   });
   const direct = createTestClient(sharedKubeconfig(), 'witness');

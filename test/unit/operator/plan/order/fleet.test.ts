@@ -84,8 +84,11 @@ describe('what a healthy cluster waits for, given the state of a cluster in anot
     expect(gate(member('ns/c', waiting()), others, canary)).toBe(expected),
   );
 
-  test.each([{ canary: false }, { maxConcurrentChanges: 0 }])('the canary is disabled by %j', (options) =>
-    expect(gate(member('ns/c', waiting()), other(at('rolling', broken())), CANARY, options)).toBe('none'),
+  test.each([
+    [{ canary: false }, 'none'],
+    [{ maxConcurrentChanges: 0 }, 'canary'],
+  ])('with %j, a cluster waits for: %s', (options, expected) =>
+    expect(gate(member('ns/c', waiting()), other(at('rolling', broken())), CANARY, options)).toBe(expected),
   );
 });
 
