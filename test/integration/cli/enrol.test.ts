@@ -114,15 +114,14 @@ test('the first run names each cluster that it leaves out, and each kind that ha
     /fleet\/unlabelled: Its control plane needs the label/,
     /fleet\/helm: .* add --flux/,
     /Warning: fleet\/classy would never get the policy/,
-    /fleet\/audited: The policy would replace the rules/,
-    /Added 5 clusters .* left out 5/,
+    /fleet\/audited: It already audits/,
+    /Added 4 clusters .* left out 6/,
   ])
     expect(text).toMatch(part);
   expect(code).toBe(1);
   expect(await listBuilt('audit')).toEqual([
     '123/baseline',
     '123/no',
-    'fleet/audited',
     'fleet/baseline',
     'fleet/classy',
     'fleet/staging',
@@ -147,7 +146,7 @@ test.each([
     text: expect.stringContaining('has another policy') as unknown,
   });
   expect(snapshot(folder)).toEqual(before);
-  expect((await repeat('-A')).text).toContain('Added 4 clusters');
+  expect((await repeat('-A')).text).toContain('Added 3 clusters');
   expect(snapshot(folder)['base/policy.yaml']).toBe(before['base/policy.yaml']);
 });
 

@@ -23,6 +23,9 @@ import { listSelectedKeys, readFleet } from '../../fleet/read/read-fleet.ts';
 import { resolveNamespace, type ScopeOptions, type Session } from '../../fleet/read/session.ts';
 import { UsageError } from '../../io.ts';
 
+const UNKNOWN_SETTINGS =
+  'The plugin cannot read this kind of control plane, so it is unknown whether the policy replaces audit settings of its own.';
+
 interface MissingPath {
   message: string;
   needsLabel?: true;
@@ -35,7 +38,6 @@ export interface SurveyedCluster {
   namespace: string;
   /** Why the cluster is left out, and the next step. */
   exclusion: string | undefined;
-  /** What the policy would do to the cluster's own audit settings. */
   note: string | undefined;
   /** The KubeadmControlPlane whose missing label is the cause of the exclusion. */
   planeToLabel: string | undefined;
@@ -92,10 +94,10 @@ export async function surveyClusters(
       key: target.key,
       name: target.name,
       namespace: target.namespace,
-      exclusion: path?.message ?? describeDanger(each, plane),
+      exclusion: path?.message ?? describeDanger(each, plane) ?? describeOwnPolicy(each, plane),
       planeToLabel: path?.needsLabel ? cluster.controlPlane?.name : undefined,
       runningHash: each.target?.policyRef?.hash,
-      note: describeOwnSettings(each, plane),
+      note: plane ? undefined : UNKNOWN_SETTINGS,
     };
   });
   return {
@@ -182,14 +184,21 @@ function describeDanger(
     : undefined;
 }
 
-function describeOwnSettings(
-  { target }: UnenrolledCluster,
+/** The folder's policy could record less than the cluster's own policy. */
+function describeOwnPolicy(
+  { cluster, target }: UnenrolledCluster,
   plane: ControlPlane | undefined,
 ): string | undefined {
+  if (target?.policyRef !== undefined) return undefined;
   if (plane === undefined)
-    return 'The control plane cannot be read, so it is unknown whether the policy replaces audit settings of its own.';
+    return findControlPlaneKind(cluster.controlPlane?.kind ?? '')?.audit
+      ? 'Its control plane cannot be read, so it may audit with a policy of its own. Run this again when the control plane exists, and you may list it.'
+      : undefined;
   if (plane.policyFile === undefined) return undefined;
-  return target?.injection
-    ? 'The policy would replace the rules that it has today. Its log and its webhook stay. To keep the rules too, give it a policy of its own before you commit the folder. Convert the rules with "kubectl audit-policy generate -f FILE --name NAME", add the result to the kustomization of its namespace, and set spec.auditPolicy in its manifest to NAME.'
-    : 'It has a policy file of its own. Its chart or class decides whether the policy and its log replace that, so follow "kubectl audit-policy docs migrate".';
+  return joinSentences(
+    'It already audits with a policy of its own, which the folder\'s policy would replace. Add it by hand once staging has finished, as described in "kubectl audit-policy docs audit-folder".',
+    target?.injection
+      ? undefined
+      : 'First prepare its chart or class with "kubectl audit-policy docs migrate".',
+  );
 }
