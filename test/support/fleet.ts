@@ -47,6 +47,7 @@ export interface Fleet {
   createPolicy(name: string, rules?: unknown): Promise<KubeObject>;
   editPolicy(name: string, rules: unknown): Promise<KubeObject>;
   createDeployment(name: string, spec?: Json): Promise<KubeObject>;
+  /** With null, the cluster also opts out, so that its policy is removed. */
   setReference(name: string, auditPolicy: string | null): Promise<KubeObject>;
   createRelease(name: string, values?: Json, spec?: Json): Promise<KubeObject>;
   release(name: string): Promise<KubeObject>;
@@ -63,7 +64,10 @@ export function fleet(api: Api, namespace: string): Fleet {
     createDeployment: (name, spec = {}) =>
       api.create(clusterDeployments(namespace), deploymentManifest(name, spec)),
     setReference: (name, auditPolicy) =>
-      api.mergePatch(clusterDeployments(namespace, name), { spec: { auditPolicy } }),
+      api.mergePatch(clusterDeployments(namespace, name), {
+        metadata: { annotations: { 'auditpolicy.dev/default': auditPolicy === null ? 'false' : null } },
+        spec: { auditPolicy },
+      }),
     createRelease: (name, values = {}, spec = {}) =>
       api.create(helmReleases(namespace), releaseManifest(name, values, spec)),
     release: (name) => api.get(helmReleases(namespace, name)),

@@ -115,7 +115,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_DEFAULT,
     'ClusterDeployment, Cluster',
     '`"false"`',
-    'Opts out of the chart values `defaultPolicy` and `requirePolicy`, so the cluster may have no policy. Set it before you clear `spec.auditPolicy`, or in the same edit. On a Cluster, it only silences the warning and the alert about a missing ClusterDeployment.',
+    'Opts out of auditing, so the cluster may have no policy, even with the chart value `defaultPolicy` or `requirePolicy`. Without it, a cluster keeps a working policy. Set it before you clear `spec.auditPolicy`, or in the same edit. On a Cluster, it only silences the warning and the alert about a missing ClusterDeployment.',
   ],
   [
     ANNOTATION_REQUESTED_AT,

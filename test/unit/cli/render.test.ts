@@ -117,8 +117,12 @@ describe('messages about individual clusters', () => {
 
   const REF = '{audit: {logPath: "-", policyRef: {name: c-audit-policy, key: policy, hash: 0a1b2c3d}}}';
 
-  test("when a cluster's policy reference is cleared, render reports that the policyRef and the ConfigMap would be removed", async () => {
-    const { code, out, err } = await render(cluster('c', '{}'), release('c', `{values: ${REF}}`));
+  test('when a cluster has opted out, render reports that the policyRef and the ConfigMap would be removed', async () => {
+    const optedOut = cluster('c', '{}').replace(
+      'name: c',
+      'name: c, annotations: {auditpolicy.dev/default: "false"}',
+    );
+    const { code, out, err } = await render(optedOut, release('c', `{values: ${REF}}`));
     expect({ code, out }).toEqual({ code: 0, out: '' });
     expect(err).toBe(
       'fleet/c: would remove spec.values.audit.policyRef (revision 0a1b2c3d) from HelmRelease "c", and later ConfigMap "c-audit-policy"\n',

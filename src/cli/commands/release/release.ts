@@ -50,8 +50,7 @@ does not start while an operator is running, unless the clusters are paused or
 reference no policy. After a failed update, no further clusters are started.
 It is safe to interrupt the command and run it again. Clusters managed by KCM
 are not changed; see "Remove a policy" in "${name} docs kcm".
-With the chart value defaultPolicy or requirePolicy, a cluster must opt out
-before you can clear its spec.auditPolicy. Annotate it with
+A cluster must opt out before you clear its spec.auditPolicy. Annotate it with
 ${ANNOTATION_DEFAULT}=false.
 Exit code: 0 all clusters are released, 1 some are not, 2 usage error, a failed
 precondition, or the management cluster cannot be read.`;

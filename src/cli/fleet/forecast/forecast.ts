@@ -7,7 +7,7 @@ import { describeUnsupportedPolicy } from '../../../operator/plan/reports/cluste
 import { evaluateReport } from '../../../operator/plan/reports/kcm/audit-report-verdict.ts';
 import { describeActions } from '../state/cluster-state.ts';
 import { classifyPlan, type PlanEffect } from './plan-impact.ts';
-import { hasMissedDefault } from '../../../operator/plan/writes/clear.ts';
+import { hasLostReference } from '../../../operator/plan/writes/clear.ts';
 import { decide } from '../../../operator/plan/writes/decide.ts';
 import { joinSentences } from '../../../text/format.ts';
 import type { OptionalInput, Plan, PlanSettings } from '../../../operator/plan/types.ts';
@@ -91,7 +91,7 @@ function forecastEffect(
   if (byKcm !== undefined) return byKcm;
   const plan = planWithReason(cluster);
   const isRemovalHeld =
-    hasMissedDefault(cluster) || (cluster.deployed !== undefined && typeof plan.condition !== 'string');
+    hasLostReference(cluster) || (cluster.deployed !== undefined && typeof plan.condition !== 'string');
   if (!hasReference && plan.actions.length === 0 && !isRemovalHeld) return undefined;
   const { outlook, willRoll, reason = null, message, warning } = classifyPlan(cluster, plan);
   const idle =

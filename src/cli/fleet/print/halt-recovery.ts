@@ -75,7 +75,7 @@ function suggestTakingBack(
   // Beside KCM, the cluster's own message has the command.
   if (failed.some(({ mode }) => mode !== 'writer'))
     return [
-      `${subject} Reference a working policy, or go back to no policy as described above. With requirePolicy or defaultPolicy, that needs the annotation ${ANNOTATION_DEFAULT}=false.`,
+      `${subject} Reference a working policy, or go back to no policy as described above. That needs the annotation ${ANNOTATION_DEFAULT}=false.`,
     ];
   const guarded = unaudited.filter(needsProof);
   const waiting = unaudited.filter((cluster) => cluster.mode === 'writer' && !needsProof(cluster));
@@ -100,7 +100,7 @@ function suggestTakingBack(
       ? `Leave ${listNames(guarded, layout.isAcrossNamespaces)} unchanged, because later waves get only a revision that has passed in the canary wave.`
       : '',
     'Then run "status" again, which says if you must delete the broken node.',
-    `When a cluster has a policy again, remove its annotation ${ANNOTATION_DEFAULT}, so that requirePolicy protects it.`,
+    `When a cluster has a policy again, remove its annotation ${ANNOTATION_DEFAULT}, so that a lost reference cannot remove that policy.`,
   ];
 }
 

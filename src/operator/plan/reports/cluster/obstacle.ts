@@ -4,7 +4,7 @@ import { joinSentences } from '../../../../text/format.ts';
 import type { Assessment } from '../../progress/assess.ts';
 import type { Decision, Obstacle } from '../../types.ts';
 import { isWait } from '../../waits.ts';
-import { hasMissedDefault } from '../../writes/clear.ts';
+import { hasLostReference } from '../../writes/clear.ts';
 import { findSchemaError, isDeployedInUse, toReason } from '../../writes/decide.ts';
 import { describeRepair } from './events.ts';
 import type { Finding } from './messages.ts';
@@ -41,7 +41,7 @@ export function describeObstacle(cluster: Assessment, decision: Decision & { ste
     return { status: isDelivered ? 'True' : 'False', reason, message: describeReadOnly(cluster, explain()) };
   const wait = nameWait(cluster, cause);
   const found = { status: 'False', reason, wait, isKept: keepsStoredCondition(cluster, cause) } as const;
-  if (deployment.auditPolicy === undefined && cause !== 'TargetConflict' && !hasMissedDefault(cluster)) {
+  if (deployment.auditPolicy === undefined && cause !== 'TargetConflict' && !hasLostReference(cluster)) {
     const left = `${terms.kind} "${deployment.name}": hash ${target?.policyRef?.hash ?? '(none)'} is still in the ${terms.place}.`;
     return { ...found, message: `${left} ${explain()}` };
   }

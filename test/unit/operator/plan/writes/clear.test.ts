@@ -288,7 +288,8 @@ test.each([
 ])(
   'with a default policy, an unreferenced cluster whose values come from %s gets the condition %s',
   (_, given, expected) => {
-    const { condition } = planCluster(given, { ...settings, defaultPolicy: 'p' });
+    const lost = { ...given, deployment: deployment({}, {}, { 'auditpolicy.dev/default': '' }) };
+    const { condition } = planCluster(lost, { ...settings, defaultPolicy: 'p' });
     expect(typeof condition === 'string' ? condition : condition.reason).toBe(expected);
   },
 );
