@@ -24,6 +24,8 @@ export interface WaitFacts {
   isRevisionSuspect: boolean;
   /** True if the cluster runs without a policy while it waits. */
   isUnaudited: boolean;
+  /** True if the cluster is new, and had to start without its policy. */
+  hasStartedUnaudited: boolean;
 }
 
 /** A condition without `lastTransitionTime`, which is added by `stampCondition`. */
@@ -109,8 +111,10 @@ export function joinCondition(
   };
 }
 
+const FLAGS = ['isRevisionSuspect', 'isUnaudited', 'hasStartedUnaudited'] as const;
+
 function formatFacts(facts: WaitFacts | undefined): string {
-  return facts ? JSON.stringify(facts, ['hash', 'isRevisionSuspect', 'isUnaudited']) : '';
+  return facts ? JSON.stringify(facts, ['hash', ...FLAGS]) : '';
 }
 
 /** Returns undefined unless every fact is there, so that a missing fact is never taken for false. */
@@ -119,10 +123,10 @@ function parseFacts(text: string | undefined): WaitFacts | undefined {
   try {
     const raw: unknown = JSON.parse(text);
     const hash = getShortString(raw, 'hash');
-    const [isRevisionSuspect, isUnaudited] = [at(raw, 'isRevisionSuspect'), at(raw, 'isUnaudited')];
-    if (hash === undefined || typeof isRevisionSuspect !== 'boolean' || typeof isUnaudited !== 'boolean')
-      return undefined;
-    return { hash, isRevisionSuspect, isUnaudited };
+    const isComplete = hash !== undefined && FLAGS.every((name) => typeof at(raw, name) === 'boolean');
+    return isComplete
+      ? ({ hash, ...Object.fromEntries(FLAGS.map((name) => [name, at(raw, name)])) } as WaitFacts)
+      : undefined;
   } catch {
     return undefined;
   }

@@ -133,7 +133,8 @@ describe('after an abandoned test', () => {
     play(async (s) => {
       s.model.create(
         'new',
-        { ...DEFAULT_TRAITS, hasDependency: true },
+        // The size limit of a ClusterClass keeps the cluster from starting with the revision of its neighbours.
+        { ...DEFAULT_TRAITS, hasClass: true },
         { policy: 'p', wave: 2, isPaused: false, changeNow: '' },
         'other',
       );

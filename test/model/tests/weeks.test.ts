@@ -94,15 +94,26 @@ describe('a window leaves no cluster unaudited', () => {
       expect([s.written('fresh'), s.condition('fresh').reason]).toEqual(['none', 'OutsideWindow']);
     }));
 
-  test('a new cluster waits for the canary, but not for the rest of a lower wave', () =>
+  test('a new cluster starts with the tested revision while the canary waits for its window', () =>
     Scenario.play({ canary: { window: TONIGHT }, late: { window: NEXT_WEEK } }, async (s) => {
       s.edit('B');
       await createUnseen(s, 1);
-      await s.passUntil(() => s.written('canary') === 'B', 3 * HOUR);
-      expect(s.written('fresh')).toBe('none');
       await s.pass(15);
-      expect([s.written('fresh'), s.written('late')]).toEqual(['B', 'A']);
+      expect([s.written('fresh'), s.written('canary')]).toEqual(['A', 'A']);
     }));
+
+  test('a new cluster in a new namespace waits for the canary, but not for the rest of a lower wave', () =>
+    Scenario.play(
+      { canary: { window: TONIGHT, namespace: 'other' }, late: { window: NEXT_WEEK, namespace: 'other' } },
+      async (s) => {
+        s.edit('B');
+        await createUnseen(s, 1);
+        await s.passUntil(() => s.written('canary') === 'B', 3 * HOUR);
+        expect(s.written('fresh')).toBe('none');
+        await s.pass(15);
+        expect([s.written('fresh'), s.written('late')]).toEqual(['B', 'A']);
+      },
+    ));
 
   test('a rebuild from Git with a pending edit gets that edit', () =>
     Scenario.play({ dev: {}, prod: { ...prod, window: NEXT_WEEK } }, async (s) => {

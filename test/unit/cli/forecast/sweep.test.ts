@@ -129,9 +129,9 @@ describe.each(Object.entries(PATHS))('through %s, the operator does what diff -f
   });
 
   test.each<[string, Commit, string[]]>([
-    ['unchanged', {}, ['canary']],
+    ['unchanged', {}, []],
     ['with the broken cluster in a later wave', { canary: { wave: '5' } }, []],
-    ['forced on another cluster', { production: { 'change-now': getHash('bad') } }, ['canary', 'production']],
+    ['forced on another cluster', { production: { 'change-now': getHash('bad') } }, ['production']],
   ])('if a halted revision returns %s', (_, settings, retried) =>
     withSite({ traits: path }, [{ rules: 'bad' }, 36, { rules: 'first', ...settings }, 15], async (site) => {
       const { text, writes } = await expectTrueForecast(site, { rules: 'bad' });
@@ -140,17 +140,3 @@ describe.each(Object.entries(PATHS))('through %s, the operator does what diff -f
     }),
   );
 });
-
-test('diff -f warns about a retry behind a paused wave, which starts by the next reconcile of the cluster', () =>
-  withSite(
-    {},
-    [{ rules: 'bad' }, 36, { rules: 'first', staging: { wave: '-5', paused: 'true' } }, 15],
-    async (site) => {
-      const { text, writes } = await expectTrueForecast(site, { rules: 'bad' });
-      expect(text).toMatch(/canary .* despite the halt/);
-      // If the operator plans the canary before the paused cluster, only another change wakes the canary.
-      await site.apply({ canary: { wave: '-2' } });
-      await site.pass(2);
-      expect(Object.keys(writes)).toEqual(['canary']);
-    },
-  ));

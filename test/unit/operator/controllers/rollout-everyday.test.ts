@@ -26,7 +26,7 @@ let broken: string[];
 async function start(
   ...fleet: [kind: Kind, wave: number, traits?: Partial<Traits>][]
 ): Promise<SimulatedCluster[]> {
-  model = new RolloutModel(createRandom(1), {});
+  model = new RolloutModel(createRandom(1), {}, ['ns', 'other']);
   model.edit('p', { rules: 'first', propagation: 'Immediate' });
   clusters = fleet.map(([kind, wave, traits], id) =>
     model.add(`c${id}`, { ...HEALTHY, kind, ...traits }, { ...DEPLOYMENT, wave }),
@@ -274,18 +274,19 @@ describe('writing the running revision again does not count as a change', () => 
 });
 
 describe('a halt never leaves a new cluster unaudited without reporting it', () => {
-  async function create(): Promise<SimulatedCluster> {
+  async function create(namespace = 'ns'): Promise<SimulatedCluster> {
     await until(() => model.halts().length > 0);
-    model.create('new', HEALTHY, DEPLOYMENT, 'ns');
+    model.create('new', HEALTHY, DEPLOYMENT, namespace);
     await model.clock.advance(1000);
     await pass(30);
     return model.clusters.get('new')!;
   }
 
-  test('a new cluster receives a halted revision that has already passed its canary, and the halt stays in effect', async () => {
+  test('a new cluster does not receive a halted revision, although it has passed its canary', async () => {
     await start(['kubeadm', 0], ['kubeadm', 1, { isSusceptible: true }], ['kubeadm', 2]);
+    const before = model.getPolicyHash('p');
     edit('breaks some');
-    expect((await create()).runs(model.getPolicyHash('p'))).toBe(true);
+    expect((await create()).runs(before)).toBe(true);
     expect([running(), model.halts()]).toMatchObject([['c0'], [{ name: 'c1' }]]);
   });
 
@@ -297,7 +298,9 @@ describe('a halt never leaves a new cluster unaudited without reporting it', () 
     async (_, fault) => {
       await start(['hosted', 0], ['kubeadm', 1]);
       edit(fault);
-      expect(message(await create())).toContain('This cluster has no audit policy, so it records nothing.');
+      expect(message(await create('other'))).toContain(
+        'This cluster has no audit policy, so it records nothing.',
+      );
     },
   );
 });

@@ -1,6 +1,7 @@
 import type { WaitFacts } from '../../../../api/condition.ts';
 import { NO_POLICY } from '../../objects/changes.ts';
 import { isUnaudited } from '../../order/gates.ts';
+import { isUnauditedSinceCreation } from '../../order/unaudited.ts';
 import type { Assessment } from '../../progress/assess.ts';
 import { isTestBlocked, type Wait } from '../../waits.ts';
 import { suggestRevert } from './way-back.ts';
@@ -18,6 +19,7 @@ export function findWaitFacts(cluster: Assessment, wait: Wait): WaitFacts | unde
     hash: cluster.desired?.hash ?? NO_POLICY,
     isRevisionSuspect: isRevisionSuspect(cluster, wait),
     isUnaudited: waitsUnaudited(cluster, wait),
+    hasStartedUnaudited: hasStartedUnaudited(cluster),
   };
   return wait === 'halt' || isEndedByForce(cluster, wait) || facts.isUnaudited ? facts : undefined;
 }
@@ -57,7 +59,14 @@ export function describeMissingAudit(cluster: Assessment, wait: Wait): string | 
 
 /** A cluster whose target waits for the policy does not run yet, so it misses no events. */
 function waitsUnaudited(cluster: Assessment, wait: Wait): boolean {
+  if (hasStartedUnaudited(cluster)) return true;
   const awaitsProof = cluster.fleet?.isProofMissing === true && ORDINARY_WAITS.includes(wait);
   if (wait !== 'halt' && !isTestBlocked(wait) && !awaitsProof) return false;
   return isUnaudited(cluster) && !cluster.target?.isAwaitingPolicy;
+}
+
+function hasStartedUnaudited(cluster: Assessment): boolean {
+  const { controlPlane, desired, isInstalled } = cluster;
+  if (desired === undefined || !isInstalled || controlPlane.isManaged) return false;
+  return isUnaudited(cluster) && isUnauditedSinceCreation(cluster, { hash: desired.hash });
 }

@@ -434,7 +434,9 @@ test.each<[string, string, string | undefined, boolean]>([
 ])('whether a reported halt still counts if %s', (_, message, hash, isCounted) => {
   const conditions = splitCondition({
     ...withCondition('ChangeHalted', message).condition!,
-    ...(hash && { facts: { hash, isRevisionSuspect: false, isUnaudited: false } }),
+    ...(hash && {
+      facts: { hash, isRevisionSuspect: false, isUnaudited: false, hasStartedUnaudited: false },
+    }),
   });
   const given = observed({ deployment: deployment({ auditPolicy: 'p' }, { conditions }) });
   expect(findReportedCondition(assessCluster(given, DEFAULT_SETTINGS)) !== undefined).toBe(isCounted);

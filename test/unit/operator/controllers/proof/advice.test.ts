@@ -70,7 +70,12 @@ describe.each<[string, Member]>([
       await inOrder((each) => each.edit(), 60)(s);
       await reword(s);
       expect(await printStatus(s.model)).toContain(`change-now=${s.hash}`);
-      const facts = { hash: s.hash, isRevisionSuspect: false, isUnaudited: false };
+      const facts = {
+        hash: s.hash,
+        isRevisionSuspect: false,
+        isUnaudited: false,
+        hasStartedUnaudited: false,
+      };
       const others = [{ isRevisionSuspect: true }, { isRevisionSuspect: undefined }, { hash: '00000000' }];
       // The empty text removes the condition, which version 0.13.0 does not write.
       for (const text of [...others.map((other) => JSON.stringify({ ...facts, ...other })), '{', '']) {
@@ -145,16 +150,23 @@ test('a revision is not blamed for a staging cluster that was down before it', (
   }));
 
 test('status and the condition name a waiting cluster that is unaudited', () =>
-  Site.start({ ...INJECTED_FLEET, before: pause }, async (s) => {
-    s.edit();
-    s.create('new', { ...INJECTED, labelMinutes: 10 });
-    await s.pass(60);
-    expect(readMessage(s, 'new')).toContain('records nothing');
-    expect(readMessage(s)).not.toContain('records nothing');
-    expect(await printStatus(s.model)).toMatch(/^ +prod\/new: unaudited while waiting/m);
-    await reword(s);
-    expect(await printStatus(s.model)).toMatch(/^ +prod\/new: unaudited while waiting/m);
-  }));
+  Site.start(
+    {
+      ...INJECTED_FLEET,
+      fleet: withStaging(INJECTED, { 'prod-1': { ...INJECTED, namespace: 'other' } }),
+      before: pause,
+    },
+    async (s) => {
+      s.edit();
+      s.create('new', { ...INJECTED, labelMinutes: 10 });
+      await s.pass(60);
+      expect(readMessage(s, 'new')).toContain('records nothing');
+      expect(readMessage(s)).not.toContain('records nothing');
+      expect(await printStatus(s.model)).toMatch(/^ +prod\/new: unaudited while waiting/m);
+      await reword(s);
+      expect(await printStatus(s.model)).toMatch(/^ +prod\/new: unaudited while waiting/m);
+    },
+  ));
 
 test('a policy without a staging cluster is told to remove the annotation', () =>
   Site.start({}, async (s) => {

@@ -105,8 +105,11 @@ describe('a production cluster', () => {
       expect(s.hasStarted).toBe(true);
     }));
 
+  /** No neighbour in the namespace `prod` offers a tested revision. */
+  const apart = { staging: { ...STAGING, ...INJECTED }, 'prod-1': { ...INJECTED, namespace: 'other' } };
+
   test('that is new and has waited over an hour for its first policy releases nobody', () =>
-    Site.start({ fleet, soak: '1h', before: pause }, async (s) => {
+    Site.start({ fleet: apart, soak: '1h', before: pause }, async (s) => {
       s.edit();
       s.create('new', { ...INJECTED, labelMinutes: 10 });
       await s.pass(90);
@@ -118,7 +121,7 @@ describe('a production cluster', () => {
     }));
 
   test('that returns to the revision that it was created with releases nobody', () =>
-    Site.start({ fleet, soak: '20m', before: pause }, async (s) => {
+    Site.start({ fleet: apart, soak: '20m', before: pause }, async (s) => {
       s.edit();
       s.create('new', INJECTED);
       await inOrder(30, editCopy('prod', 'first'), 30, editCopy('prod', 'second'), 90)(s);

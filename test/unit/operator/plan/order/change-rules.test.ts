@@ -81,8 +81,8 @@ const RULES: Record<string, Row[]> = {
       idle({ policy: immediate, fleet: halted('ns/a') }),
     ],
     [
-      'starts',
-      'halted, on the cluster that the revision broke',
+      'ChangeHalted',
+      'halted, on the cluster that the revision broke, which has recovered',
       idle({ ...previouslyFailed, fleet: halted('ns/c') }),
     ],
     [

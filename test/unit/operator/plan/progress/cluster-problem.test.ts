@@ -75,13 +75,13 @@ describe('a running cluster that has no policy yet, when the revision is halted 
     };
   };
 
-  test('a cluster that was created during a halt still receives a revision that has passed its canary', () =>
-    expect(writes(created(1))).toContain('SetPolicyRef'));
-
-  test('a cluster that was created before the halt and has no policy reports that it is not being audited', () => {
-    expect(planReason(created(-1))).toBe('ChangeHalted');
-    expect(planMessage(created(-1))).toContain('so it records nothing');
-  });
+  test.each([-1, 1])(
+    'a cluster that was created %d minutes after the halt waits, and reports that it is not being audited',
+    (minutes) => {
+      expect(planReason(created(minutes))).toBe('ChangeHalted');
+      expect(planMessage(created(minutes))).toContain('so it records nothing');
+    },
+  );
 });
 
 describe('a recreated HelmRelease whose previous revision only exists in the ConfigMap', () => {

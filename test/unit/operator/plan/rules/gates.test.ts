@@ -5,12 +5,12 @@ import { describeChange } from './cluster-situations.ts';
  * A search chose these rows and recorded the results, so a row detects a change but may itself be wrong. Do not generate more.
  */
 const RECORDED = {
-  'a halt spares only its own cluster, and clusters that would be unaudited': {
-    'wants A, Cluster paused, wanted is halted here, later wave': 'starts',
+  'a halt spares only running clusters that would lose their policy': {
+    'wants A, Cluster paused, wanted is halted here, later wave': 'halt busy capiPause pending, polled',
     'no policy yet, wants A, new Cluster, wanted is promoted but halted': 'halt',
     'wants C, no Cluster API, HelmRelease new, wanted is promoted but halted': 'halt busy pending',
     'wants C, HelmRelease new, reference removed, wanted is promoted but halted': 'halt busy pending',
-    'no policy yet, wants B, no Cluster API, HelmRelease new, wanted is promoted but halted': 'starts',
+    'no policy yet, wants B, no Cluster API, HelmRelease new, wanted is promoted but halted': 'halt pending',
     'no policy yet, wants C, HelmRelease new, wanted is promoted but halted': 'starts',
     'wants C, no Cluster API, HelmRelease new, reference removed': 'starts',
   },

@@ -70,9 +70,9 @@ describe('a revision that broke cluster "c"', () => {
   const again = configMap(before, { annotations: { 'auditpolicy.dev/changes': changes } });
   test.each([
     [
-      'the revision can be retried on the cluster that it broke',
+      'the revision does not return to that cluster once it has recovered',
       edited(undefined, { configMap: again, fleet }),
-      'started',
+      'ChangeHalted',
     ],
     ['the revision does not reach a new cluster with the same name', observed({ fleet }), 'ChangeHalted'],
     [
