@@ -107,6 +107,7 @@ export const PASSAGES: Readonly<Record<string, readonly Passage[]>> = {
     },
     { after: 'image: audit-policy-operator|image: <image>|' },
   ],
+  'docs/injection.md': [CHART],
   'docs/install.md': [
     {
       before:

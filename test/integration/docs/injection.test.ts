@@ -169,10 +169,11 @@ test('after a late label, clearing the reference and setting it again leads to i
 
 test('without the admission policies, check fails and the lost files are reported, until the repair', async () => {
   const { spec } = await s.api.get(fleet.path('staging'));
-  for (const type of ['mutating', 'validating'])
-    await s.api.delete(
-      `/apis/admissionregistration.k8s.io/v1/${type}admissionpolicybindings/${RELEASE}-injection-v1`,
-    );
+  for (const type of ['mutating', 'validating']) {
+    const binding = `/apis/admissionregistration.k8s.io/v1/${type}admissionpolicybindings/${RELEASE}-injection-v1`;
+    await s.api.mergePatch(binding, { metadata: { finalizers: null } });
+    await s.api.delete(binding);
+  }
   expect(parseOutput(await fleet.run('check', '-o', 'json')).findings).toContainEqual(
     expect.objectContaining({ check: 'injection', status: 'failed' }),
   );

@@ -1,3 +1,4 @@
+import { at } from '../../../api/json.ts';
 import * as kinds from '../../../api/kinds.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
@@ -11,6 +12,7 @@ import { count, formatList } from '../../../text/format.ts';
 import { failed, info, ok, reportSkipped, warn, type Finding } from './finding.ts';
 
 const CHECK = 'injection';
+const REPAIR = 'Follow "Repair the admission policies" in "kubectl audit-policy docs injection"';
 const VALIDATING = [kinds.VALIDATING_ADMISSION_POLICIES, kinds.VALIDATING_ADMISSION_POLICY_BINDINGS];
 const MUTATING = [kinds.MUTATING_ADMISSION_POLICIES, kinds.MUTATING_ADMISSION_POLICY_BINDINGS];
 
@@ -93,20 +95,34 @@ async function checkAdmission(
     ...VALIDATING.map((kind) => ({ kind, name: `${name}-operator` })),
   ];
   const missing: string[] = [];
+  const deleting: string[] = [];
   try {
-    for (const { kind, name } of required)
-      if ((await client.find(kind, { name })) === undefined) missing.push(`${kind.kind} "${name}"`);
+    for (const { kind, name } of required) {
+      const object = await client.find(kind, { name });
+      if (object === undefined) missing.push(`${kind.kind} "${name}"`);
+      else if (at(object, 'metadata', 'deletionTimestamp')) deleting.push(`${kind.kind} "${name}"`);
+    }
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
     return reportSkipped(CHECK, 'admission policies for injection', error.message);
   }
-  if (missing.length === 0) return ok(CHECK, 'injection: its admission policies are installed');
+  if (missing.length > 0) return reportMissing(missing, injected);
+  // The guard still works, and a failure would fail the upgrade that begins the repair.
+  return deleting.length > 0
+    ? warn(
+        CHECK,
+        `injection: a finalizer holds back the deletion of ${formatList(deleting)}, so Helm's --wait can fail. ${REPAIR}`,
+      )
+    : ok(CHECK, 'injection: its admission policies are installed');
+}
+
+function reportMissing(missing: readonly string[], injected: readonly string[]): Finding {
   const risk =
     injected.length > 0
       ? ` The next write to ${formatList(injected)} can be denied, or drop the policy and replace the nodes.`
       : '';
   return failed(
     CHECK,
-    `injection: missing ${formatList(missing)}.${risk} Install or upgrade the chart with injection.enabled`,
+    `injection: missing ${formatList(missing)}.${risk} Install or upgrade the chart with injection.enabled. ${REPAIR}`,
   );
 }
