@@ -16,14 +16,10 @@ spec:
         # Change: without KCM, uncomment the next line. Beside KCM, it would replace KCM's ClusterDeployment CRD.
         # crds: {standaloneClusterDeployment: true}
         clusterClass: {enabled: true} # Change: false if all clusters have a HelmRelease.
-        requirePolicy: true # Denies a ClusterDeployment that has no policy, or loses its reference.
-        webhook:
-          lint: {enforce: true} # Denies a policy that drops security-relevant requests or records credentials.
-        # The alerts are skipped while Prometheus' CRDs are missing. Change `release` to the name of your kube-prometheus-stack.
-        metrics:
-          serviceMonitor: { enabled: true, labels: { release: kube-prometheus-stack } }
-          prometheusRule: { enabled: true, labels: { release: kube-prometheus-stack } }
-          grafanaDashboard: { enabled: true }
+        # Change: if your kube-prometheus-stack has another release name, uncomment these lines. Argo CD cannot look that name up.
+        # metrics:
+        #   serviceMonitor: {labels: {release: monitoring}}
+        #   prometheusRule: {labels: {release: monitoring}}
   destination: {server: 'https://kubernetes.default.svc', namespace: audit-policy-system}
   syncPolicy:
     automated: {prune: true, selfHeal: true}

@@ -104,7 +104,7 @@ operator.
 */}}
 {{- define "audit-policy-operator.isChecked" -}}
 {{- $served := .Capabilities.APIVersions }}
-{{- $hasClusters := or .Values.crds.standaloneClusterDeployment ($served.Has "k0rdent.mirantis.com/v1beta1/ClusterDeployment") }}
+{{- $hasClusters := or (include "audit-policy-operator.isStandalone" .) ($served.Has "k0rdent.mirantis.com/v1beta1/ClusterDeployment") }}
 {{- $hasTargets := or .Values.clusterClass.enabled .Values.injection.enabled ($served.Has "helm.toolkit.fluxcd.io/v2/HelmRelease") }}
 {{- $isAtWork := and (not .Values.manager.dryRun) (gt (int .Values.replicaCount) 0) .Values.leaderElection.enabled }}
 {{- if and .Values.check.enabled .Values.rbac.create $isAtWork $hasClusters $hasTargets -}}

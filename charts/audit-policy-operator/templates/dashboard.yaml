@@ -1,7 +1,8 @@
 {{- if .Values.metrics.enabled }}
 {{- $fullname := include "audit-policy-operator.fullname" . }}
 {{- $dashboard := .Values.metrics.grafanaDashboard }}
-{{- if $dashboard.enabled }}
+{{- $hasPrometheus := .Capabilities.APIVersions.Has "monitoring.coreos.com/v1/ServiceMonitor" }}
+{{- if ternary $hasPrometheus $dashboard.enabled (eq (toString $dashboard.enabled) "auto") }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

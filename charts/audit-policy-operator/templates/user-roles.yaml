@@ -46,7 +46,7 @@ rules:
   - apiGroups: [auditpolicy.dev]
     resources: [clusterauditreports]
     verbs: [get, list, watch]
-{{- if .Values.crds.standaloneClusterDeployment }}
+{{- if include "audit-policy-operator.isStandalone" . }}
 ---
 # Only for the standalone CRD. With KCM, a ClusterDeployment creates infrastructure, and KCM's own roles decide who may write one.
 # `status` also lists HelmReleases, which Flux aggregates to admin, edit and view itself.

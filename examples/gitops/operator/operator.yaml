@@ -36,11 +36,3 @@ spec:
       repository: registry.example.com/audit-policy-operator # Change: where you have pushed the image.
     crds:
       standaloneClusterDeployment: true # Change to false where KCM runs.
-    requirePolicy: true # Denies a ClusterDeployment that has no policy, or loses its reference.
-    webhook:
-      lint: {enforce: true} # Denies a policy that drops security-relevant requests or records credentials.
-    # The alerts are skipped while Prometheus' CRDs are missing. Change `release` to the name of your kube-prometheus-stack.
-    metrics:
-      serviceMonitor: { enabled: true, labels: { release: kube-prometheus-stack } }
-      prometheusRule: { enabled: true, labels: { release: kube-prometheus-stack } }
-      grafanaDashboard: { enabled: true }

@@ -55,7 +55,7 @@ async function renderGroups(more: Record<string, string | boolean>): Promise<unk
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'audit-policy-alerts-'));
-  const groups = await renderGroups({ requirePolicy: true });
+  const groups = await renderGroups({});
   rules = groups.flatMap((group) => asArray(dig(group, 'rules'), 'rules') as Rule[]);
   await writeFile(join(folder, 'rules.json'), JSON.stringify({ groups }));
 });
@@ -112,13 +112,6 @@ test('every alert has one test case that triggers it and one that falls just sho
     .filter(([, { fires, isSilent }]) => fires.length > 0 && isSilent.length > 0)
     .map(([alert]) => alert);
   expect(rules.map(({ alert }) => alert).sort()).toEqual(tested.sort());
-});
-
-test.each([
-  [{ defaultPolicy: 'baseline' }, undefined],
-  [{}, 'AuditPolicyClusterNotEnrolled'],
-])('with the values %j, the chart leaves out the alert %s', async (values, omitted) => {
-  expect(dig(await renderGroups(values), 0, 'rules')).toEqual(rules.filter(({ alert }) => alert !== omitted));
 });
 
 test('alert annotations use only labels that the alert has', () => {

@@ -72,7 +72,7 @@ async function createPolicy(name: string, content: object = RULES): Promise<unkn
 // The tests run in this order on one server, because it takes many seconds to delete a CRD and create it again.
 describe('CRD ownership', () => {
   test('when installed before KCM, the chart owns the ClusterAuditPolicy CRD until KCM takes it over', async () => {
-    await release.install();
+    await release.install({ 'crds.standaloneClusterDeployment': false });
     expect([await readOwner(POLICIES), await isOurs(), await api.find(crds(CLUSTERS))]).toEqual([
       RELEASE,
       true,
@@ -81,17 +81,21 @@ describe('CRD ownership', () => {
     await createPolicy('older');
     await release.upgrade({ replicaCount: 3 });
     expect([await readOwner(POLICIES), await isOurs()]).toEqual([RELEASE, true]);
+    expect(await readOwner(CLUSTERS)).toBe(RELEASE);
 
     await expect(kcm.install()).rejects.toThrow(
       new RegExp(`CustomResourceDefinition "${POLICIES}" .* cannot be imported`),
     );
     const annotations = { [OWNER]: KCM, [OWNER_NAMESPACE]: KCM_NAMESPACE };
-    await api.mergePatch(crds(POLICIES), { metadata: { annotations } });
+    for (const name of [POLICIES, CLUSTERS]) await api.mergePatch(crds(name), { metadata: { annotations } });
     await kcm.install();
     expect([await readOwner(POLICIES), await isOurs()]).toEqual([KCM, false]);
 
+    // KCM's ClusterDeployment CRD is missing the annotation that keeps Helm from deleting it.
+    await expect(release.upgrade()).rejects.toThrow(`kubectl annotate crd ${CLUSTERS} ${KEEP}=keep`);
+    await api.mergePatch(crds(CLUSTERS), { metadata: { annotations: { [KEEP]: 'keep' } } });
     await release.upgrade();
-    expect([await readOwner(POLICIES), await isOurs()]).toEqual([KCM, false]);
+    expect([await readOwner(POLICIES), await isOurs(), await readOwner(CLUSTERS)]).toEqual([KCM, false, KCM]);
     await kcm.upgrade();
     // A revision from before the handover has another owner, so Helm cannot roll back to it.
     await expect(release.rollback(1)).rejects.toThrow(`conflict occurred while applying object /${POLICIES}`);
@@ -156,7 +160,7 @@ describe('CRD ownership', () => {
     for (const path of [auditPolicies(NAMESPACE), clusterDeployments(NAMESPACE)])
       await eventually(() => api.list(path));
     await kcm.uninstall();
-    await api.delete(crds(POLICIES));
+    for (const name of [POLICIES, CLUSTERS]) await api.delete(crds(name));
     await eventually(async () => {
       expect([await api.find(crds(POLICIES)), await api.find(crds(CLUSTERS))]).toEqual([
         undefined,

@@ -69,7 +69,10 @@ async function readCaBundles(): Promise<unknown[]> {
 
 describe('install, upgrade, rollback, uninstall', () => {
   test('an install creates every rendered object, and strict validation finds no unknown field', async () => {
-    const notes = await release.install({ 'webhook.timeoutSeconds': 1 });
+    const notes = await release.install({
+      'webhook.timeoutSeconds': 1,
+      'crds.standaloneClusterDeployment': false,
+    });
     expect(notes).toContain(
       'upgrade this release with --reset-then-reuse-values --set crds.standaloneClusterDeployment=true.',
     );
@@ -116,7 +119,7 @@ describe('install, upgrade, rollback, uninstall', () => {
   test('an upgrade with the same values does not change the Deployment or the CRD', async () => {
     const before = await api.get(deployments(NAMESPACE, RELEASE));
     const definition = await api.get(crds(CRDS[0]));
-    await release.upgrade({ 'webhook.timeoutSeconds': 1 });
+    await release.upgrade({ 'webhook.timeoutSeconds': 1, 'crds.standaloneClusterDeployment': false });
     expect((await api.get(deployments(NAMESPACE, RELEASE))).metadata.resourceVersion).toBe(
       before.metadata.resourceVersion,
     );

@@ -13,7 +13,7 @@ test('the values in docs/k0rdent.md add the ServiceMonitor, and a ConfigMap that
     '--api-versions=monitoring.coreos.com/v1/ServiceMonitor',
   ]);
   expect(all.map(({ kind }) => kind)).toContain('ServiceMonitor');
-  expect(findOnly(all, 'ConfigMap')).toMatchObject({
+  expect(findOnly(all, 'ConfigMap', 'audit-policy-operator-alerts')).toMatchObject({
     metadata: { namespace: 'kof', labels: { [KOF_LABEL]: '' } },
   });
 });

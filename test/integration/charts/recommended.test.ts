@@ -1,22 +1,22 @@
-// The chart's values files are the one list of recommended settings.
+// The chart's values files and examples select a delivery path, and leave every safeguard at its default.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { PROTECTION_ENV, readProtections } from '../../../tools/demo/protections.ts';
-import { CHART, findOnly, formatId, readEnv, renderChart, set } from '../../support/chart.ts';
+import { CHART, findOnly } from '../../support/chart.ts';
 import { dig } from '../../support/json.ts';
 import { readDocuments } from '../../support/read-documents.ts';
 
 const getPath = (path: string) => join(CHART, `values-${path}.yaml`);
 const readValues = (path: string) => parse(readFileSync(getPath(path), 'utf8')) as Record<string, unknown>;
 
+const crds = { standaloneClusterDeployment: true };
+
 test.each([
-  ['injection', { injection: { enabled: true } }],
-  ['cluster-class', { clusterClass: { enabled: true } }],
-  ['k0rdent', { kcmRollouts: { enabled: true }, crds: undefined, requirePolicy: undefined }],
-])("the file for %s differs from Flux's only in its path", (path, own) =>
-  expect(readValues(path)).toEqual({ ...readValues('flux'), ...own }),
-);
+  ['flux', { crds }],
+  ['injection', { crds, injection: { enabled: true } }],
+  ['cluster-class', { crds, clusterClass: { enabled: true } }],
+  ['k0rdent', { kcmRollouts: { enabled: true } }],
+])('the file for %s only selects its path', (path, values) => expect(readValues(path)).toEqual(values));
 
 test('the GitOps examples have the settings of their path', async () => {
   const image = expect.anything() as unknown;
@@ -29,14 +29,4 @@ test('the GitOps examples have the settings of their path', async () => {
     image,
     crds: undefined,
   });
-});
-
-test("the demo has what Flux's file adds to the defaults, except for the dashboard", async () => {
-  const plain = await renderChart(set({ 'crds.standaloneClusterDeployment': true }));
-  const recommended = await renderChart(['-f', getPath('flux')]);
-  const [before = {}, after = {}] = [plain, recommended].map((all) => readEnv(findOnly(all, 'Deployment')));
-  expect(after).toEqual({ ...before, ...PROTECTION_ENV });
-  const known = new Set(plain.map(formatId));
-  const added = recommended.filter((each) => !known.has(formatId(each)) && each.kind !== 'ConfigMap');
-  expect(added.map(({ spec }) => spec)).toEqual((await readProtections()).map(({ spec }) => spec));
 });
