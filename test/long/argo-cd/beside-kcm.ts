@@ -27,8 +27,7 @@ export async function runBesideKcm(m: Management): Promise<void> {
 async function install(m: Management): Promise<void> {
   const { repository } = m.fleet;
   const { spec } = await m.api.get(POLICY_CRD);
-  // requirePolicy would deny the misspelled opt-in before the webhook, whose denial is under test.
-  await installOperator(m, { kcmRollouts: { enabled: true }, requirePolicy: false });
+  await installOperator(m, { kcmRollouts: { enabled: true } });
   assert.deepEqual((await m.api.get(POLICY_CRD)).spec, spec);
   repository.copyFromProject('examples/gitops-kcm/fleet', 'fleet');
   repository.edit('fleet/edge-1.yaml', / +auditpolicy.dev\/policy: (\S+)\n(.*)/s, '$2  auditPolicy: $1\n');
@@ -46,13 +45,11 @@ async function forceTypos(m: Management): Promise<void> {
     'window: Sat 22-04',
   );
   const optIn = '$1    auditpolicy.dev/audit-policy: baseline-v1\n$2';
-  await forceMistake(
-    m,
-    /audit-policy.* is unknown/,
-    'fleet/edge-1.yaml',
-    /(annotations:\n)(.*) {2}auditPolicy: .*/s,
-    optIn,
-  );
+  const reference = /(annotations:\n)(.*) {2}auditPolicy: .*/s;
+  await forceMistake(m, /keep-reference/, 'fleet/edge-1.yaml', reference, optIn);
+  // With the opt-out, the misspelled opt-in reaches the webhook.
+  const optedOut = optIn.replace('$2', "    auditpolicy.dev/default: 'false'\n$2");
+  await forceMistake(m, /audit-policy.* is unknown/, 'fleet/edge-1.yaml', reference, optedOut);
 }
 
 /** `always` does what the default of earlier charts did. Returning to the default must not prune the CRD, and the policies with it. */

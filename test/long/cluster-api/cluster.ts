@@ -109,7 +109,10 @@ export class Cluster {
 
   async clearPolicy(): Promise<void> {
     this.#record('clear spec.auditPolicy');
-    await this.#patchDeployment({ spec: { auditPolicy: null } });
+    await this.#patchDeployment({
+      metadata: { annotations: { 'auditpolicy.dev/default': 'false' } },
+      spec: { auditPolicy: null },
+    });
   }
 
   /** Annotates the ClusterDeployment; null removes the annotation. */

@@ -260,15 +260,18 @@ async function rebuildAfterEdit(m: Management): Promise<void> {
 async function removePolicy(m: Management): Promise<void> {
   const { repository } = m;
   repository.edit('clusters/new.yaml', 'auditPolicy: baseline', "auditPolicy: ''");
-  repository.commit();
-  await m.waitForFlux('clusters', /every cluster needs an audit policy/);
+  await m.push('audit-rollout');
+  await waitForCluster(m, 'new', 'PolicyRequired');
+  assert.deepEqual(m.history.list('new', 'audited'), [true]);
   repository.edit(
     'clusters/new.yaml',
     'metadata:\n',
     "$&  annotations: {auditpolicy.dev/default: 'false'}\n",
   );
   await m.push('audit-rollout');
-  assert.match(await waitForCluster(m, 'new', 'PolicyRequired'), /First remove its dependsOn entry/);
+  await until(async () =>
+    assert.match(await waitForCluster(m, 'new', 'PolicyRequired'), /First remove its dependsOn entry/),
+  );
   await assert.rejects(
     m.run('kubectl audit-policy release -n fleet new --yes'),
     /First remove its dependsOn entry/,

@@ -166,7 +166,7 @@ async function waitForInjection(site: Site, bootCount: number): Promise<string> 
 async function clearPolicy(site: Site): Promise<void> {
   site.record('4. clear the reference');
   await site.run(
-    `kubectl patch clusterdeployment -n fleet edge-1 --type merge -p '{"spec":{"auditPolicy":null}}'`,
+    `kubectl patch clusterdeployment -n fleet edge-1 --type merge -p '{"metadata":{"annotations":{"auditpolicy.dev/default":"false"}},"spec":{"auditPolicy":null}}'`,
   );
   await until(async () => assert.equal(await site.readCondition(), undefined), MAX_ROLLOUT_SECONDS);
   await assertSettled(site, 3);

@@ -112,7 +112,7 @@ export function buildObject(kind: Kind, name: string, spec: object): object {
 }
 
 export function buildDeployment(name: string, annotations = {}): object {
-  // The example sets requirePolicy, and the last step removes the policy.
+  // The last step removes the policy, which needs the opt-out.
   const optedOut = { ...annotations, 'auditpolicy.dev/default': 'false' };
   return { ...deploymentManifest(name, {}, optedOut), spec: { auditPolicy: 'baseline' } };
 }

@@ -22,7 +22,7 @@ const REPLICAS = 3;
 
 /** Pastes each recipe of the guide to a fleet's life, and counts the nodes that it replaces. */
 export async function testFleetLife(p: Platform): Promise<void> {
-  await Promise.all([p.installOperator(`${INJECTION},requirePolicy=true`), createClusters(p, REPLICAS)]);
+  await Promise.all([p.installOperator(INJECTION), createClusters(p, REPLICAS)]);
   for (const name of CLUSTERS) await backdateCluster(p.controlPlane.etcdUrl, 'default', name);
   await p.run(LABEL_COMMAND);
   for (const step of [enrolByMistake, upgradeWithoutSpareHost, rebuildStaging, switchPolicy, takeBack]) {

@@ -22,7 +22,7 @@ const [CANARY, OTHER] = CLUSTERS;
 
 /** The teams have the same rules, and would share a canary without `rolloutScope`. */
 const VALUES =
-  'clusterClass.enabled=true,crds.standaloneClusterDeployment=true,webhook.lint.enforce=true,manager.rolloutScope=namespace';
+  'clusterClass.enabled=true,crds.standaloneClusterDeployment=true,manager.rolloutScope=namespace';
 
 interface Migration {
   team: Team;

@@ -116,6 +116,7 @@ async function haltAndRevert(p: Platform): Promise<void> {
 
 async function removePolicy(p: Platform): Promise<void> {
   const before = p.listBoots().length;
+  await p.run('kubectl annotate clusterdeployment edge-2 auditpolicy.dev/default=false');
   p.files.edit('edge-2.yaml', 'auditPolicy: baseline', '');
   await p.run(`kubectl apply -f .; ${WATCH}`);
   await assertReleased(p, 'edge-2');
