@@ -23,7 +23,7 @@ $ kubectl annotate --overwrite crd clusterauditpolicies.k0rdent.mirantis.com clu
     meta.helm.sh/release-name=kcm meta.helm.sh/release-namespace=kcm-system --field-manager=flux-client-side-apply
 \`\`\`
 
-Then install KCM, and upgrade this release with \`crds.standaloneClusterDeployment=false\`. Helm cannot roll it back to an earlier revision any more.
+Then install KCM, and upgrade this release with \`crds.standaloneClusterDeployment=false\`. If Helm asks you to annotate a CRD, do so and upgrade again. Helm cannot roll the release back to an earlier revision any more.
 
 Now create the template that your clusters name, in each of their namespaces. KCM finds neither a chart nor a credential, so it reports the clusters as not ready, and leaves them alone:
 

@@ -33,7 +33,7 @@ export function renderMetricsPage(): string {
     `src/framework/observability/metrics.ts and ${ALERTS}`,
     `The operator serves ${code('/metrics')} on port 8080, without login. ${code('networkPolicy.metricsFrom')} of the chart limits who may read it. Only ${code('audit_policy_cluster_problem')} names clusters, and no label identifies a user. While a Pod is not ready, ${code('/readyz')} on port 8081 says why.`,
     '## Alerts',
-    `The chart installs them with ${code('metrics.prometheusRule.enabled')}. An alert that names a cluster has the labels ${code('cluster_namespace')} and ${code('cluster_name')}, so you can silence one cluster. It keeps firing while the operator has no leader.`,
+    `The chart installs them if Prometheus' CRDs exist. An alert that names a cluster has the labels ${code('cluster_namespace')} and ${code('cluster_name')}, so you can silence one cluster. It keeps firing while the operator has no leader.`,
     table(
       ['Alert', 'Severity', 'Pending for', 'Meaning', 'What to do'],
       alerts.map(({ alert, for: pending = '0m', labels, annotations: { summary, description } }) => [

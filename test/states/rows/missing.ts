@@ -56,7 +56,7 @@ export const missingRows = defineRows({ group }, [
     arrange: (w) => w.createPolicy(),
     act: (w) => w.createDeployment(),
     condition: { status: 'False', reason: 'HelmReleaseNotFound' },
-    message: `ClusterDeployment "no-release": no cluster has this name in namespace "<namespace>". Policy "no-release-policy" (revision <hash>) waits for it. If the cluster already exists, give the ClusterDeployment the cluster's name and namespace. To list those, run "kubectl audit-policy status -A". If the cluster was deleted and will not be created again, delete this ClusterDeployment too.`,
+    message: `ClusterDeployment "no-release": no cluster has this name in namespace "<namespace>". Nothing will create the cluster from spec.template, because KCM is not installed. Create the cluster yourself: see "kubectl audit-policy docs how-it-works". Policy "no-release-policy" (revision <hash>) waits for it. If the cluster already exists, give the ClusterDeployment the cluster's name and namespace. To list those, run "kubectl audit-policy status -A". If the cluster was deleted and will not be created again, delete this ClusterDeployment too.`,
     deployed: 'nothing',
     verify: async (w) => expect(await w.configMap()).toBeUndefined(),
   },

@@ -5,17 +5,27 @@ import { ok, reportSkipped, warn, type Finding } from './finding.ts';
 
 const CHECK = 'require-policy';
 
-/** Warns unless the chart value `requirePolicy` is set. */
-export async function checkRequiredPolicy(client: KubeClient, operatorName: string): Promise<Finding> {
+/** Warns if nothing denies a dropped reference beside KCM. Without KCM, the operator keeps such a cluster's policy. */
+export async function checkRequiredPolicy(
+  client: KubeClient,
+  operatorName: string,
+  kcmPresent: boolean,
+): Promise<Finding[]> {
+  const findBinding = (suffix: string) =>
+    client.find(VALIDATING_ADMISSION_POLICY_BINDINGS, { name: `${operatorName}-${suffix}` });
   try {
-    return (await client.find(VALIDATING_ADMISSION_POLICY_BINDINGS, { name: `${operatorName}-required` }))
-      ? ok(CHECK, 'requirePolicy: on')
-      : warn(
-          CHECK,
-          'deleting spec.auditPolicy can turn auditing off, without a canary or an alert. Set the chart value requirePolicy=true',
-        );
+    if (await findBinding('required')) return [ok(CHECK, 'requirePolicy: on')];
+    if (!kcmPresent) return [];
+    return [
+      (await findBinding('keep-reference'))
+        ? ok(CHECK, 'an update that drops spec.auditPolicy is denied')
+        : warn(
+            CHECK,
+            "deleting spec.auditPolicy lets KCM turn auditing off, without a canary or an alert. Upgrade the operator's release now that KCM is installed, or apply config/beside-kcm",
+          ),
+    ];
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
-    return reportSkipped(CHECK, 'requirePolicy', error.message);
+    return [reportSkipped(CHECK, 'requirePolicy', error.message)];
   }
 }

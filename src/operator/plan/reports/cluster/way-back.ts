@@ -1,3 +1,4 @@
+import { ANNOTATION_DEFAULT, FLUX_SAFE_FLAG } from '../../../../api/names.ts';
 import { joinSentences } from '../../../../text/format.ts';
 import { findPolicyName } from '../../facts/deployed-state.ts';
 import { isBrokenBy } from '../../facts/record.ts';
@@ -37,7 +38,7 @@ export function suggestWayBack(cluster: Assessment): string {
     describeFixOrder(cluster, 'that change'),
     'Removing the annotation keeps this policy.',
     warnAboutEtcd(cluster),
-    `To go back to no policy, save the broken node's logs, remove the annotation, in Git if it is set there, and then run "kubectl patch clusterdeployment -n ${deployment.namespace} ${deployment.name} --type=merge -p 'spec: {auditPolicy: null}'".`,
+    `To go back to no policy, save the broken node's logs, remove the annotation, in Git if it is set there, and then run "kubectl annotate clusterdeployment -n ${deployment.namespace} ${deployment.name} ${ANNOTATION_DEFAULT}=false ${FLUX_SAFE_FLAG}" and "kubectl patch clusterdeployment -n ${deployment.namespace} ${deployment.name} --type=merge -p 'spec: {auditPolicy: null}'".`,
   );
 }
 
