@@ -8,6 +8,7 @@ import { createLogger } from '../../../../src/framework/observability/logger.ts'
 import { systemClock } from '../../../../src/framework/runtime/clock.ts';
 import { MAX_BODY_BYTES, WebhookServer } from '../../../../src/operator/webhook/server.ts';
 import { localValidator } from '../../../../src/operator/webhook/validator.ts';
+import { QueueFullError, ValidationAbortedError } from '../../../../src/operator/webhook/validator-thread.ts';
 import type { Reviewer } from '../../../../src/operator/webhook/reviewers.ts';
 import { allow } from '../../../../src/operator/webhook/review.ts';
 import { createAuthority } from '../../../support/certificates.ts';
@@ -27,6 +28,8 @@ let port: number;
 let server: WebhookServer;
 let reviewer: Reviewer['review'];
 
+const clock = new FakeClock();
+
 const MAX_CONNECTIONS = 6;
 
 async function start(requestTimeoutMs = 60_000): Promise<void> {
@@ -34,12 +37,15 @@ async function start(requestTimeoutMs = 60_000): Promise<void> {
   server = new WebhookServer({
     host: '127.0.0.1',
     port,
-    clock: new FakeClock(),
+    clock,
     logger: createLogger('silent'),
     requestTimeoutMs,
     maxConnections: MAX_CONNECTIONS,
     validator: localValidator,
-    reviewers: new Map([['/validate', { kind: 'g/K', review: (each, body) => reviewer(each, body) }]]),
+    reviewers: new Map([
+      ['/validate', { kind: 'g/K', review: (each, body) => reviewer(each, body) }],
+      ['/guard', { kind: 'g/K', review: (each, body) => reviewer(each, body), deniesWhenBusy: true }],
+    ]),
   });
   await server.listen();
   server.setCertificate(certificate);
@@ -92,6 +98,19 @@ async function expectAlive(): Promise<void> {
 }
 
 test('responds to a valid AdmissionReview', () => expectAlive());
+
+test.each<[string, Reviewer['review']]>([
+  ['the queue is full', () => Promise.reject(new QueueFullError())],
+  ['the thread fails', () => Promise.reject(new ValidationAbortedError())],
+  ['the API server is about to give up', () => clock.advance(2_999).then(() => new Promise(() => undefined))],
+])('a webhook that denies when busy asks for a retry if %s', async (_, review) => {
+  reviewer = review;
+  const { status, text } = await call({ path: '/guard?timeout=3s' });
+  expect(status).toBe(200);
+  expect(JSON.parse(text)).toMatchObject({
+    response: { uid: 'u1', allowed: false, status: { code: 429, details: { retryAfterSeconds: 1 } } },
+  });
+});
 
 describe('requests that do not come from the API server', () => {
   test.each<[string, Call, number]>([
