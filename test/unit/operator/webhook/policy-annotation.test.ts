@@ -1,7 +1,13 @@
-import { ANNOTATION_FAILURE, ANNOTATION_POLICY, revisionName } from '../../../../src/api/names.ts';
+import {
+  ANNOTATION_FAILURE,
+  ANNOTATION_POLICY,
+  LABEL_VELERO_RESTORE,
+  revisionName,
+} from '../../../../src/api/names.ts';
 import { KubeClient } from '../../../../src/framework/kube/client.ts';
 import type { Transport } from '../../../../src/framework/kube/transport.ts';
 import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
+import { readCapiCluster } from '../../../../src/operator/plan/objects/capi-cluster.ts';
 import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import { type AdmissionRequest, summarizeRequest } from '../../../../src/operator/webhook/review.ts';
 import { createReviewers, type ReviewerOptions } from '../../../../src/operator/webhook/reviewers.ts';
@@ -20,11 +26,13 @@ async function review(
   {
     hasKcm = true,
     haltedIn,
+    hasCluster = false,
     ...options
-  }: Partial<ReviewerOptions> & { hasKcm?: boolean; haltedIn?: string } = {},
+  }: Partial<ReviewerOptions> & { hasKcm?: boolean; haltedIn?: string; hasCluster?: boolean } = {},
 ) {
   const cache = Object.defineProperty(new ClusterStore(), 'kcmPresent', { value: hasKcm });
   cache.policies.set(POLICY);
+  if (hasCluster) cache.clusters.set(readCapiCluster({ metadata: { namespace: 'fleet', name: 'edge-1' } }));
   const name = revisionName(POLICY.content.accepted!.sha256);
   const annotations = { [ANNOTATION_FAILURE]: '{"secret-cluster": "secret-error"}' };
   if (haltedIn)
@@ -92,11 +100,35 @@ test.each([
   ['secret-namespace', 'fleet', true],
   ['secret-namespace', 'namespace', false],
 ] as const)(
-  'a halt in namespace %s with scope %s warns a new cluster: %s',
-  async (haltedIn, rolloutScope, isWarned) => {
+  'a halt in namespace %s with scope %s denies a new cluster: %s',
+  async (haltedIn, rolloutScope, isDenied) => {
     const response = await review(create(cluster('baseline', 'baseline')), { haltedIn, rolloutScope });
-    expect(response.allowed).toBe(true);
-    expect(response.warnings.join().includes('"baseline" is halted')).toBe(isWarned);
-    expect(response.warnings.join()).not.toContain('secret');
+    expect(response.allowed).toBe(!isDenied);
+    expect(JSON.stringify(response)).not.toContain('secret');
   },
 );
+
+describe('during a halt', () => {
+  const build = (spec = {}, metadata = {}) =>
+    deploymentObject({ auditPolicy: 'baseline', ...spec }, metadata);
+  const draft = build({ dryRun: true });
+
+  test.each([
+    ['a new cluster that has not opted in', false, create(build()), {}],
+    ['a draft that becomes a cluster', false, update(draft, build()), {}],
+    ['a draft', true, create(draft), {}],
+    ['a new cluster without KCM', true, create(build()), { hasKcm: false }],
+    ['a restored cluster', true, create(build({}, { labels: { [LABEL_VELERO_RESTORE]: 'r' } })), {}],
+    ['the ClusterDeployment of an existing cluster', true, create(build()), { hasCluster: true }],
+    ['a new cluster that starts with another policy', true, create(cluster('baseline', 'old')), {}],
+  ])('%s is admitted: %s', async (_, allowed, request, options) =>
+    expect(await review(request, { haltedIn: 'fleet', ...options })).toMatchObject({ allowed }),
+  );
+
+  test('the annotation that the denial prints admits the cluster', async () => {
+    const { message = '' } = await review(create(build()), { haltedIn: 'fleet' });
+    const [, key = '', value] = /(auditpolicy\.dev\/[\w-]+): "(\w+)"/.exec(message) ?? [];
+    const forced = create(build({}, { annotations: { [key]: value } }));
+    expect(await review(forced, { haltedIn: 'fleet' })).toEqual(SILENT);
+  });
+});
