@@ -1,10 +1,11 @@
-import type { PolicyChange } from '../../analysis/lint/enforcement/verdict.ts';
 import { type Minimum, MINIMUM_KEYS, readMinimumKey } from '../../analysis/minimum/minimum.ts';
 import { checkMinimum, type Shortfall, describeShortfall } from '../../analysis/minimum/search.ts';
 import { MINIMUM_CONFIG_MAP } from '../../api/names.ts';
 import { readClusterAuditPolicy } from '../plan/objects/audit-policy.ts';
 import type { AuditPolicy } from '../../policy/types.ts';
 import { count } from '../../text/format.ts';
+import { readRequestedRevision } from './known-revisions.ts';
+import type { PolicyResponse } from './policy.ts';
 import {
   type AdmissionRequest,
   type AdmissionResponse,
@@ -20,6 +21,8 @@ export interface Minimums {
   warn?: Minimum;
   /** Explains why each ignored key is invalid. */
   problems: readonly string[];
+  /** True if the requirements under `refuse` are unknown. The webhook then only warns, but the controller starts no new revision. */
+  isUnreadable?: boolean;
 }
 
 /** Parses the ConfigMap's data. Invalid keys are ignored, so that a mistake in the ConfigMap does not block any requests. */
@@ -32,13 +35,13 @@ export function readMinimums(data: Readonly<Record<string, string>>): Minimums {
       minimums.problems.push(`key "${name}" of ConfigMap ${MINIMUM_CONFIG_MAP} is ignored: ${result}`);
     else if (key !== undefined) minimums[key] = result;
   }
-  return minimums;
+  return { ...minimums, ...('refuse' in data && !minimums.refuse && { isUnreadable: true }) };
 }
 
 /** The value of `details.causes[].reason` in the Status of a denied request. */
 export const MINIMUM_CAUSE = 'BelowMinimum';
 const BELOW_MINIMUM = "the policy records less than the platform's minimum";
-export const UNDECIDED_WARNING =
+export const UNDECIDED_MESSAGE =
   'minimum: the comparison reached its work limit, so the policy may record too little. Merge or remove rules.';
 
 /** These bounds limit each search to about one second. */
@@ -49,30 +52,23 @@ const SEARCH_BOUNDS = { maxTotal: 10_000_000 };
  */
 const MAX_REQUIREMENT_WARNINGS = 5;
 
-/**
- * Denies a policy that does not meet the `refuse` requirements, and warns about one that does not meet the `warn` requirements. An update
- * is only denied if it introduces new violations, so that partial fixes are allowed.
- */
-export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): AdmissionResponse {
+/** Denies a policy that does not meet the `refuse` requirements, and warns about one that does not meet the `warn` requirements. */
+export function admitByMinimums(request: AdmissionRequest, minimums: Minimums): PolicyResponse {
   if (isBeingDeleted(request.object) || !isSpecChange(request)) return allow();
-  const policy = readValidPolicy(request.object);
-  return policy
-    ? compareWithMinimums({ policy, readBefore: () => readValidPolicy(request.oldObject) }, minimums)
-    : allow();
+  const object = readClusterAuditPolicy(request.object);
+  const { accepted } = object.content;
+  const response = accepted ? compareWithMinimums(accepted.policy, minimums) : allow();
+  if (response.allowed) return response;
+  return { ...response, waivable: { ...readRequestedRevision(request, object), warnings: [] } };
 }
 
-export function compareWithMinimums(
-  { policy, readBefore }: PolicyChange,
-  minimums: Minimums,
-): AdmissionResponse {
-  const search = (minimum: Minimum | undefined, before?: AuditPolicy) =>
+export function compareWithMinimums(policy: AuditPolicy, minimums: Minimums): AdmissionResponse {
+  const search = (minimum: Minimum | undefined) =>
     minimum === undefined
       ? { shortfalls: [], isUndecided: false }
-      : checkMinimum(minimum, policy, { bounds: SEARCH_BOUNDS, before });
+      : checkMinimum(minimum, policy, { bounds: SEARCH_BOUNDS });
   const enforced = search(minimums.refuse);
-  const before = enforced.shortfalls.length > 0 ? readBefore?.() : undefined;
-  const added = before === undefined ? enforced : search(minimums.refuse, before);
-  const [first, ...others] = dedupeByReason(added.shortfalls);
+  const [first, ...others] = dedupeByReason(enforced.shortfalls);
   if (first !== undefined) {
     const more = others.length > 0 ? ` (and ${count(others.length, 'more requirement')})` : '';
     return {
@@ -80,8 +76,9 @@ export function compareWithMinimums(
       cause: MINIMUM_CAUSE,
     };
   }
+  if (enforced.isUndecided) return deny(UNDECIDED_MESSAGE);
   const advised = search(minimums.warn);
-  const unmet = dedupeByReason([...enforced.shortfalls, ...advised.shortfalls]);
+  const unmet = dedupeByReason(advised.shortfalls);
   const hidden = unmet.length - MAX_REQUIREMENT_WARNINGS;
   return allow([
     ...minimums.problems.map((problem) => `minimum: ${problem}`),
@@ -89,12 +86,8 @@ export function compareWithMinimums(
       .slice(0, MAX_REQUIREMENT_WARNINGS)
       .map((shortfall) => `${BELOW_MINIMUM}: ${describeShortfall(shortfall)}`),
     ...(hidden > 0 ? [`minimum: the policy fails ${count(hidden, 'more requirement')}`] : []),
-    ...([enforced, added, advised].some(({ isUndecided }) => isUndecided) ? [UNDECIDED_WARNING] : []),
+    ...(advised.isUndecided ? [UNDECIDED_MESSAGE] : []),
   ]);
-}
-
-function readValidPolicy(object: unknown): AuditPolicy | undefined {
-  return readClusterAuditPolicy(object).content.accepted?.policy;
 }
 
 function dedupeByReason(shortfalls: readonly Shortfall[]): Shortfall[] {

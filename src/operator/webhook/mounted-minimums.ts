@@ -23,6 +23,7 @@ export function createMinimumsReader(dir: string): () => Minimums | undefined {
     } catch (error) {
       return {
         problems: [`ConfigMap ${MINIMUM_CONFIG_MAP} is ignored: ${getString(error, 'message') ?? ''}`],
+        isUnreadable: true,
       };
     }
   };

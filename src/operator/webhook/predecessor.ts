@@ -3,17 +3,17 @@ import type { Predecessor } from '../../analysis/lint/enforcement/verdict.ts';
 import type { ClusterStore } from '../controllers/cluster-store.ts';
 
 /**
- * With KCM, an edit is a new policy that starts as a copy, including the annotation. Finds the newest stored policy in the namespace that has
- * one of these ids. Other namespaces must not count, because the denial names that policy.
+ * Finds the stored policy from which an edit has kept one of these ids. With KCM, an edit is a new policy that starts as a copy, so the
+ * newest policy with such an id counts. Other namespaces must not count, because the denial names that policy.
  */
 export function findPredecessor(
   { policies }: ClusterStore,
-  namespace: string,
+  { name, namespace }: { name: string; namespace: string },
   ids: readonly string[],
 ): Predecessor | undefined {
   const carried = new Set(ids);
-  const [newest] = policies
-    .byIndex('namespace', namespace)
+  const own = policies.get(`${namespace}/${name}`);
+  const [newest] = (own ? [own] : policies.byIndex('namespace', namespace))
     .filter(
       ({ content, gapAnnotation }) =>
         content.accepted && parseGapIds(gapAnnotation).some((id) => carried.has(id)),

@@ -1,13 +1,11 @@
 import { X509Certificate } from 'node:crypto';
-import type { Worker } from 'node:worker_threads';
 import type { ServiceFactory } from '../controllers/manager.ts';
 import type { KubernetesVersion } from '../../policy/kubernetes-version.ts';
 import type { PlanSettings } from '../plan/types.ts';
 import { CertificateFiles } from './certificates/files.ts';
 import { SelfSignedCertificates, type SelfSignedCertificateNames } from './certificates/self-signed.ts';
 import { type CertificateSource, WebhookServer } from './server.ts';
-import { localValidator } from './validator.ts';
-import { ValidatorThread } from './validator-thread.ts';
+import type { Validator } from './validator.ts';
 import { createMinimumsReader } from './mounted-minimums.ts';
 import type { AdmissionLint } from './policy.ts';
 import { createReviewers } from './reviewers.ts';
@@ -30,27 +28,20 @@ export interface WebhookOptions {
   certificates: SelfSignedCertificateNames | { dir: string };
   /** See `WebhookServerOptions`. */
   requestTimeoutMs?: number;
-  /** Starts the worker thread that runs `runValidatorWorker`. If omitted, requests are validated on the main thread. */
-  startThread?: (() => Worker) | undefined;
-  /** See `ValidatorThreadOptions`. */
-  deadlineMs?: number;
+  validator: Validator;
 }
 
 /** Creates the admission webhook service, which runs on every replica. */
 export function createWebhookService(options: WebhookOptions): ServiceFactory {
   return (context) => {
-    const { assumedVersion, certificates, lint, namespaces = [], rolloutScope } = options;
+    const { assumedVersion, certificates, lint, namespaces = [], rolloutScope, validator } = options;
     const isSynced = (namespace: string): boolean =>
       context.isCacheReady(namespace) && (namespaces.length === 0 || namespaces.includes(namespace));
-    const { startThread, deadlineMs } = options;
-    const thread = startThread && new ValidatorThread({ ...context, startThread, deadlineMs });
-    const validator = thread ?? localValidator;
     const minimums = options.minimumDir === undefined ? undefined : createMinimumsReader(options.minimumDir);
     context.metrics?.setMinimumProblems(() => minimums?.()?.problems.length ?? 0);
     const server = new WebhookServer({
       ...options,
       ...context,
-      validator,
       reviewers: createReviewers({
         ...context,
         validator,
@@ -78,7 +69,6 @@ export function createWebhookService(options: WebhookOptions): ServiceFactory {
           }, signal);
         } finally {
           await server.close();
-          await thread?.close();
         }
       },
     };

@@ -4,6 +4,7 @@ import type { Validator, ValidatorTask } from './validator.ts';
 import type { Minimums } from './minimum.ts';
 import type { PolicyInput, PolicyResponse } from './policy.ts';
 import type { AdmissionResponse, RequestSummary } from './review.ts';
+import type { RevisionInput } from './verdicts.ts';
 
 /** With a longer queue, requests would wait past the API server's webhook timeout. */
 const MAX_QUEUE_LENGTH = 16;
@@ -59,8 +60,13 @@ export class ValidatorThread implements Validator {
     return this.#submit({ body, facts }, (job) => this.#queue.unshift(job)) as Promise<AdmissionResponse>;
   }
 
-  admitByMinimums(body: Buffer, minimums: Minimums): Promise<AdmissionResponse> {
+  admitByMinimums(body: Buffer, minimums: Minimums): Promise<PolicyResponse> {
     return this.#submit({ body, minimums }, (job) => this.#queue.unshift(job)) as Promise<AdmissionResponse>;
+  }
+
+  /** The controller submits one revision at a time, so a full queue does not reject it. */
+  admitRevision(revision: RevisionInput): Promise<AdmissionResponse> {
+    return this.#submit({ revision }, (job) => this.#queue.push(job)) as Promise<AdmissionResponse>;
   }
 
   /** Terminates the worker. Queued requests are left unanswered. */
@@ -112,9 +118,12 @@ export class ValidatorThread implements Validator {
     void worker.terminate();
     this.#finishTask(({ reject }) =>
       reject(
-        new ValidationAbortedError(`webhook: the check of the object ${problem}. Shorten the object.`, {
-          cause,
-        }),
+        new ValidationAbortedError(
+          `webhook: the check of the object ${problem}. Try again, or shorten the object.`,
+          {
+            cause,
+          },
+        ),
       ),
     );
   }

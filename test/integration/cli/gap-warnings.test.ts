@@ -136,8 +136,9 @@ test('check warns about the same policies, and says what a tenant cannot check',
 const env = [{ name: 'AUDIT_POLICY_WEBHOOK_LINT_ENFORCE', value: 'true' }];
 const ALL = ['fleet/drops', 'fleet/leak, kcm-system/shared', 'fleet/off', 'fleet/slip'];
 test.each([
-  [{ env }, 1, []],
-  [{ args: [WEBHOOK] }, 1, ['fleet/slip']],
+  [{}, 0, ALL],
+  [{ args: [`${ENFORCE}=false`] }, 1, []],
+  [{ args: [WEBHOOK] }, 0, ALL],
   [{ args: [WEBHOOK, `${ENFORCE}=false`], env }, 1, ['fleet/slip']],
   [{ args: [WEBHOOK], env }, 0, ALL],
   [{ args: [WEBHOOK, ENFORCE] }, 0, ALL],
@@ -161,7 +162,7 @@ test('the annotation that check prints takes a policy off the rebuild list', asy
 });
 
 test('an invalid policy is on the rebuild list, even if lint is not enforced', async () => {
-  await configure({ args: [WEBHOOK] });
+  await configure({ args: [WEBHOOK, `${ENFORCE}=false`] });
   await fleet(api, 'b').createPolicy('invalid', [{ level: 'Metdata' }]);
   expect(await check('rebuild', '-n b')).toEqual([
     expect.stringContaining('b/invalid again: the policy is invalid'),

@@ -181,7 +181,7 @@ export function describeFailures(getStage: () => WebhookStage): void {
       );
       await threads[1]?.terminate();
       const texts = (await Promise.all(answers)).map(({ text }) => text);
-      expect(texts.join('\n')).toContain('the check of the object failed. Shorten the object.');
+      expect(texts.join('\n')).toContain('the check of the object failed. Try again, or shorten the object.');
       await eventually(async () => expect((await createPolicy('new')).status).toBe(201));
       expect(threads).toHaveLength(3);
     } finally {

@@ -107,7 +107,7 @@ test("a successor with its predecessor's id is denied with what is new", async (
 
 test("diff -f predicts the webhook's answer, in the same words", async () => {
   const labels = { 'app.kubernetes.io/name': 'audit-policy-operator' };
-  const args = ['--webhook-bind-address=:9443', '--webhook-lint-enforce'];
+  const args = ['--webhook-bind-address=:9443'];
   const template = { metadata: { labels }, spec: { containers: [{ name: 'manager', image: 'a', args }] } };
   const diff = (manifest: object) =>
     runOn(stage.kubeconfig, ['diff', '-n', 'default', '-f', '-'], { stdin: JSON.stringify(manifest) });
@@ -125,7 +125,7 @@ test("diff -f predicts the webhook's answer, in the same words", async () => {
     ['undone', dropIn('ci'), accept(dropIn('ci')), false],
     ['undone', dropIn(), {}, true],
     ['undone', [drop('pods/attach'), EVERYTHING], {}, false],
-    ['v1', dropIn('ci'), {}, false],
+    ['v1', dropIn('ci'), {}, true],
     ['v2', dropIn('ci'), accept(dropIn('ci', 'dev')), true],
   ] as const) {
     const manifest = policyManifest(name, rules, annotations);

@@ -84,14 +84,14 @@ describe.each(['standalone', 'kcm'] as const)('with the CRDs of %s', (crds) => {
 
   // KCM's CRD makes the spec immutable.
   if (crds === 'standalone') {
-    test('a non-compliant policy that was created before the minimum policy can be edited, but not weakened further', async () => {
+    test('a non-compliant policy that was created before the minimum policy must meet it with its next edit', async () => {
       await setMinimum('warn', MINIMUM);
       await create('old', NO_SHELLS);
       await setMinimum('refuse', MINIMUM);
-      const { status, headers } = await edit('old', [drop('pods/exec'), drop('events'), EVERYTHING]);
-      expect(status).toBe(200);
-      expect(headers.warning).toMatch(SENTENCE);
-      expect((await edit('old', [drop('secrets'), ...NO_SHELLS])).status).toBe(403);
+      const { status, body } = await edit('old', [drop('pods/exec'), drop('events'), EVERYTHING]);
+      expect(status).toBe(403);
+      expect(dig(body, 'message')).toMatch(SENTENCE);
+      expect((await edit('old', [EVERYTHING])).status).toBe(200);
     });
   }
 

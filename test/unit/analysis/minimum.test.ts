@@ -82,22 +82,21 @@ function isBelow(minimum: AuditPolicy, one: AuditPolicy, request: RequestAttribu
   );
 }
 
-test('checkMinimum finds exactly the requests recorded below the required level, or only the new violations if it is given the previous policy', () => {
+test('checkMinimum finds exactly the requests recorded below the required level', () => {
   let found = 0;
   fc.assert(
-    fc.property(policy, policy, fc.option(policy, { nil: undefined }), (minimum, now, before) => {
-      const { shortfalls, isUndecided } = checkMinimum({ policy: minimum, reasons: [] }, now, { before });
-      const isNewShortfall = (request: RequestAttributes) =>
-        isBelow(minimum, now, request) && !(before && isBelow(minimum, before, request));
+    fc.property(policy, policy, (minimum, now) => {
+      const { shortfalls, isUndecided } = checkMinimum({ policy: minimum, reasons: [] }, now);
+      const isShortfall = (request: RequestAttributes) => isBelow(minimum, now, request);
       const formatPair = (request: RequestAttributes) =>
         `${evaluate(minimum, request).rule} ${evaluate(now, request).rule}`;
       const pairs = shortfalls.map(({ requirement, rule }) => `${requirement} ${rule}`);
       found += pairs.length;
       expect(isUndecided).toBe(false);
       expect(
-        REQUESTS.filter((request) => isNewShortfall(request) && !pairs.includes(formatPair(request))),
+        REQUESTS.filter((request) => isShortfall(request) && !pairs.includes(formatPair(request))),
       ).toEqual([]);
-      expect(shortfalls.map(({ request }) => isNewShortfall(request) && formatPair(request))).toEqual(pairs);
+      expect(shortfalls.map(({ request }) => isShortfall(request) && formatPair(request))).toEqual(pairs);
     }),
     { numRuns: 200 },
   );

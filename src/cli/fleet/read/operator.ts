@@ -5,6 +5,7 @@ import { FIELD_MANAGER } from '../../../api/names.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { parseNamespace } from '../../input/options.ts';
+import { withMinimums } from './minimums.ts';
 import { readDeployment, type OperatorDeployment } from './operator-deployment.ts';
 import type { Session } from './session.ts';
 
@@ -103,6 +104,11 @@ export async function findLabelledOperators({ client }: Session): Promise<Operat
 
 /** Finds operator Deployments by label, or else in the default place. Returns an empty list if the user may read neither. */
 export async function findReadableOperators(session: Session): Promise<OperatorDeployment[]> {
+  const operators = await findReadableDeployments(session);
+  return Promise.all(operators.map((operator) => withMinimums(session.client, operator)));
+}
+
+async function findReadableDeployments(session: Session): Promise<OperatorDeployment[]> {
   const labelled = await findLabelledOperators(session);
   if (labelled.length > 0) return labelled;
   try {

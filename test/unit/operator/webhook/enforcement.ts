@@ -8,7 +8,7 @@ interface Options {
   lint?: Partial<AdmissionLint>;
 }
 
-/** Asks the webhook, which has the settings of the installation guide. */
+/** Asks the webhook, which has the default settings. */
 export function admit(policy: object, { before, accepted, lint }: Options = {}) {
   const object = policyObject(policy, {
     generation: 2,
@@ -16,6 +16,7 @@ export function admit(policy: object, { before, accepted, lint }: Options = {}) 
   });
   return admitPolicy(before ? update(policyObject(before), object) : create(object), {
     lint: { profiles: ['baseline'], enforce: true, ...lint },
+    predecessor: before && accepted ? { name: 'baseline', policy: before } : undefined,
   });
 }
 

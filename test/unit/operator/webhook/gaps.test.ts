@@ -8,7 +8,7 @@ const only = (...rules: object[]) => ({ rules });
 const first = (...rules: object[]) => only(...rules, EVERYTHING);
 const record = (resource: string, more: object = {}) => drop(resource, { level: 'Metadata', ...more });
 
-describe('with the default values', () => {
+describe('without enforcement', () => {
   const lint = { enforce: false };
 
   test.each([
@@ -39,8 +39,8 @@ describe('with the default values', () => {
     ['records only a resource of a newer Kubernetes', only(record('podgangs'))],
   ])('a policy that %s is admitted', (_, policy) => expect(admit(policy, { lint }).allowed).toBe(true));
 
-  test('a stored policy that contradicts itself can be edited', () => {
-    expect(admit(first(drop('events'), NONE), { before: first(NONE), lint }).allowed).toBe(true);
+  test('a stored policy that contradicts itself must be corrected by its next edit', () => {
+    expect(admit(first(drop('events'), NONE), { before: first(NONE), lint }).allowed).toBe(false);
   });
 });
 
@@ -95,14 +95,15 @@ describe('with enforcement', () => {
   const before = first(dropFor('a', 'b'));
 
   test.each([
-    ['keeps', true, first(drop('events'), dropFor('a', 'b'))],
-    ['narrows', true, first(dropFor('a'))],
-    ['splits', true, first(dropFor('b'), dropFor('a'))],
-    ['widens', false, first(dropFor('a', 'b', 'c'))],
-    ['moves', false, first(dropFor('c'))],
-  ])('an edit that %s an old gap is admitted: %s', (_, allowed, policy) => {
-    expect(admit(policy, { before }).allowed).toBe(allowed);
-    expect(admit(policy).allowed).toBe(false);
+    ['keeps', first(drop('events'), dropFor('a', 'b'))],
+    ['narrows', first(dropFor('a'))],
+    ['splits', first(dropFor('b'), dropFor('a'))],
+    ['widens', first(dropFor('a', 'b', 'c'))],
+    ['moves', first(dropFor('c'))],
+  ])('an edit that %s an old gap gets the denial of a new policy', (_, policy) => {
+    const { allowed, message } = admit(policy, { before });
+    expect([allowed, message]).toEqual([false, admit(policy).message]);
+    expect(admit(policy, { before, accepted: readOffer(message) }).allowed).toBe(true);
   });
 
   test('an edit of an invalid policy is judged as a whole', () => {
@@ -119,16 +120,6 @@ describe('with enforcement', () => {
     }
   });
 
-  test('the annotation for an edit does not accept an old gap that the denial has not named', () => {
-    const next = first(dropFor('a', 'b'), drop('pods/exec'));
-    const { allowed, warnings } = admit(next, {
-      before,
-      accepted: readOffer(admit(next, { before }).message),
-    });
-    expect(allowed).toBe(true);
-    expect(warnings[0]).toContain('could not be created again, because rule 1 drops access to secrets');
-  });
-
   test('a denial of many gaps is not cut in its annotation', () => {
     const rules = Array.from({ length: 300 }, (_, index) => dropFor(`user-${index}`));
     expect(admit(first(...rules)).message).toMatch(
@@ -136,14 +127,13 @@ describe('with enforcement', () => {
     );
   });
 
-  test('a policy that is too large is admitted with a warning', () => {
+  test('a policy that is too large to search is denied, and no annotation is offered', () => {
     const rules = Array.from({ length: 2_000 }, (_, index) => ({
       level: index % 2 ? 'None' : 'Metadata',
       namespaces: [`n-${index}`],
     }));
-    const { allowed, warnings } = admit(first(...rules), { before: first(...rules.toReversed()) });
-    expect(allowed).toBe(true);
-    expect(warnings[0]).toContain('not enforced completely');
+    const { allowed, cause, message } = admit(first(...rules));
+    expect([allowed, cause, readOffer(message)]).toEqual([false, undefined, undefined]);
   }, 60_000);
 
   test('a quoted name cannot make Flux delete the policy', () => {
@@ -182,12 +172,12 @@ describe('what a denial says', () => {
     ['verbs', only(record('secrets', { verbs: ['get'] })), /Add list, watch, .* to the verbs of rule 1/],
     ['a resource', only(record('pods')), /Add a rule that records these requests\./],
   ])('an allow-list that loses %s is not told to record everything', (_, policy, advice) => {
-    expect(admit(policy, { before: only(record('secrets')) }).message).toMatch(advice);
+    const before = only(record('secrets'));
+    expect(admit(policy, { before, accepted: readOffer(admit(before).message) }).message).toMatch(advice);
   });
 });
 
-test('dropping the reads of system:admin is a gap, but a stored policy that does so stays editable', () => {
+test('dropping the reads of system:admin is a gap', () => {
   const rule = { ...NONE, users: ['system:admin'], verbs: READS };
   expect(admit(first(rule), { before: first() }).allowed).toBe(false);
-  expect(admit(first(drop('events'), rule), { before: first(rule) }).allowed).toBe(true);
 });

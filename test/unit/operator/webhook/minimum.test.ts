@@ -1,21 +1,23 @@
 import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { revisionName } from '../../../../src/api/names.ts';
+import { readStoredRevision } from '../../../../src/operator/plan/objects/revision.ts';
 import { ClusterStore } from '../../../../src/operator/controllers/cluster-store.ts';
 import { KubeClient } from '../../../../src/framework/kube/client.ts';
 import type { Transport } from '../../../../src/framework/kube/transport.ts';
 import {
   admitByMinimums,
   readMinimums,
-  UNDECIDED_WARNING,
+  UNDECIDED_MESSAGE,
 } from '../../../../src/operator/webhook/minimum.ts';
 import { createMinimumsReader } from '../../../../src/operator/webhook/mounted-minimums.ts';
-import { allow, summarizeRequest } from '../../../../src/operator/webhook/review.ts';
+import { type AdmissionRequest, allow, summarizeRequest } from '../../../../src/operator/webhook/review.ts';
 import { createReviewers } from '../../../../src/operator/webhook/reviewers.ts';
 import { ValidationAbortedError } from '../../../../src/operator/webhook/validator-thread.ts';
 import { localValidator } from '../../../../src/operator/webhook/validator.ts';
 import { drop, EVERYTHING, exemptions, MINIMUM, formatMinimum } from '../../../support/webhook-minimum.ts';
-import { create, policyObject, update } from './requests.ts';
+import { create, policy, policyObject, update } from './requests.ts';
 
 const REFUSE = readMinimums({ refuse: MINIMUM });
 const buildPolicy = (rules: object[], metadata = {}) =>
@@ -54,12 +56,13 @@ describe('creating a policy', () => {
     expect(warnings.slice(5)).toEqual(['minimum: the policy fails 2 more requirements']);
   });
 
-  test('a policy that is too large to check against the minimum requirements is allowed with a warning', () => {
+  test('a policy that is too large to check against the minimum requirements is denied, unless they only warn', () => {
     const requirements = Array.from({ length: 100 }, (_, index) =>
       drop('secrets', { level: 'Metadata', namespaces: [`team-${index}`] }),
     );
-    const minimums = readMinimums({ refuse: formatMinimum(requirements) });
-    expect(admitByMinimums(creation(...exemptions(1000)), minimums)).toEqual(allow([UNDECIDED_WARNING]));
+    const [text, request] = [formatMinimum(requirements), creation(...exemptions(1000))];
+    expect(admitByMinimums(request, readMinimums({ refuse: text })).allowed).toBe(false);
+    expect(admitByMinimums(request, readMinimums({ warn: text }))).toEqual(allow([UNDECIDED_MESSAGE]));
   });
 });
 
@@ -69,19 +72,20 @@ describe('updating a policy that already violates the minimum requirements', () 
   test.each([
     ['an unrelated edit', [drop('events'), ...BELOW]],
     ['a partial fix', [drop('secrets', { users: ['a'] })]],
-  ])(
-    'if a policy already violates the minimum requirements, the webhook allows %s with a warning',
-    (_, rules) => {
-      expect(admitByMinimums(edit(BELOW, rules), REFUSE)).toMatchObject({
-        allowed: true,
-        warnings: [expect.stringContaining('"Access to secrets"')],
-      });
-    },
-  );
+  ])('%s is denied, because the whole policy is judged', (_, rules) => {
+    expect(admitByMinimums(edit(BELOW, rules), REFUSE)).toMatchObject({
+      allowed: false,
+      cause: 'BelowMinimum',
+    });
+  });
 
   test.each([
     ['another requirement', [drop('pods/exec'), ...BELOW], '"Shells in containers"'],
-    ['the same requirement for more requests', [drop('secrets', { users: ['a', 'b', 'c'] })], 'user=c '],
+    [
+      'the same requirement for more requests',
+      [drop('secrets', { users: ['a', 'b', 'c'] })],
+      '"Access to secrets"',
+    ],
   ])(
     'if a policy already violates the minimum requirements, the webhook denies an edit that violates %s',
     (_, rules, expectedText) => {
@@ -130,22 +134,41 @@ test('an invalid "warn" key in the minimum-requirements ConfigMap does not disab
   expect(admitByMinimums(creation(drop('secrets')), minimums).allowed).toBe(false);
 });
 
-test('if the check against the minimum requirements times out, the policy is allowed with all of its warnings', async () => {
-  const reviewer = createReviewers({
-    cache: new ClusterStore(),
+function review(request: AdmissionRequest, { cache = new ClusterStore(), validator = localValidator } = {}) {
+  const body = JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request });
+  return createReviewers({
+    cache,
     client: new KubeClient({ transport: {} as Transport, fieldManager: 'unused' }),
     assumedVersion: { major: 1, minor: 34 },
     isSynced: () => true,
+    lint: { profiles: ['baseline'], enforce: true },
     minimums: () => REFUSE,
-    validator: {
-      ...localValidator,
-      admitPolicy: () => Promise.resolve(allow(['lint'])),
-      admitByMinimums: () => Promise.reject(new ValidationAbortedError()),
-    },
-  }).get('/validate-clusterauditpolicy');
-  const response = await reviewer?.review(summarizeRequest(creation()), Buffer.from(''));
-  expect(response).toEqual(allow([UNDECIDED_WARNING, 'lint']));
+    validator,
+  })
+    .get('/validate-clusterauditpolicy')!
+    .review(summarizeRequest(request), Buffer.from(body));
+}
+
+test('if the check against the minimum requirements times out, the policy is not admitted', async () => {
+  const validator = {
+    ...localValidator,
+    admitByMinimums: () => Promise.reject(new ValidationAbortedError()),
+  };
+  await expect(review(creation(), { validator })).rejects.toThrow(ValidationAbortedError);
 });
+
+test.each([
+  ['fleet', true],
+  ['other', false],
+])('a revert below the minimum to a revision of namespace %s is admitted: %s', async (namespace, allowed) => {
+  const { sha256 } = policy({ rules: [drop('secrets'), EVERYTHING] }).content.accepted!;
+  const cache = new ClusterStore();
+  cache.revisions.set(readStoredRevision({ metadata: { name: revisionName(sha256), namespace } }));
+  expect(await review(edit([], [drop('secrets')]), { cache })).toMatchObject({ allowed });
+});
+
+test('an update that keeps the rules of a policy with a gap and a shortfall is admitted', async () =>
+  expect(await review(edit([drop('secrets')], [drop('secrets')]))).toMatchObject({ allowed: true }));
 
 test('the mounted ConfigMap is read again after the kubelet swaps its symlink', () => {
   const dir = mkdtempSync(join(tmpdir(), 'audit-policy-minimum-'));
@@ -166,5 +189,5 @@ test('the mounted ConfigMap is read again after the kubelet swaps its symlink', 
   } finally {
     rmSync(dir, { recursive: true });
   }
-  expect(read()).toEqual({ problems: [expect.stringContaining('ENOENT')] });
+  expect(read()).toEqual({ problems: [expect.stringContaining('ENOENT')], isUnreadable: true });
 });

@@ -44,25 +44,23 @@ describe.each(PRESETS)('the preset $name', ({ name, parameters, profile }) => {
     const options = parameters.includes('groups') ? ['--group', 'dev'] : [];
     object = parse((await run(['generate', name, '--name', 'p', ...options])).out) as typeof object;
   });
-  const isAdmitted = (policy: AuditPolicy, before?: AuditPolicy) =>
-    admitByGaps({ acceptedGaps: readAcceptedGaps(object), policy, readBefore: () => before }, ['baseline'])
-      .allowed;
+  const isAdmitted = (policy: AuditPolicy) =>
+    admitByGaps({ acceptedGaps: readAcceptedGaps(object), policy }, ['baseline']).allowed;
 
   test('is admitted as generate prints it, also under its own profile', () => {
     const change = {
       acceptedGaps: readAcceptedGaps(object),
       policy: object.spec.policy,
-      readBefore: () => undefined,
     };
     for (const each of ['baseline', profile] as const)
       expect(admitByGaps(change, [each])).toEqual({ allowed: true, warnings: [] });
   });
 
-  test('has every harmful slip denied, both as an edit and as a new policy', () => {
+  test('has every harmful slip denied', () => {
     const before = object.spec.policy;
     const harmful = [...listSlips(before)].filter(([, policy]) => isHarmful(before, policy));
     expect(harmful.length).toBeGreaterThan(15);
-    const admitted = harmful.filter(([, policy]) => isAdmitted(policy, before) || isAdmitted(policy));
+    const admitted = harmful.filter(([, policy]) => isAdmitted(policy));
     expect(admitted.map(([slip]) => slip)).toEqual([]);
   }, 60_000);
 
@@ -73,9 +71,7 @@ describe.each(PRESETS)('the preset $name', ({ name, parameters, profile }) => {
       lintPolicy(readPolicySpec({ policy }), { onlyIds, skipFixTrials: true }).findings.every(
         ({ severity }) => severity === 'info',
       );
-    const denied = [...listSlips(before)].filter(
-      ([, policy]) => !isAdmitted(policy, before) && isClean(policy),
-    );
+    const denied = [...listSlips(before)].filter(([, policy]) => !isAdmitted(policy) && isClean(policy));
     expect(denied.map(([slip]) => slip)).toEqual([]);
   }, 60_000);
 });

@@ -50,10 +50,10 @@ describe.each<[string, string, PolicyRule[], PolicyRule]>([
     expect(lint(policy.rules)[0]?.message).toContain(name);
   });
 
-  test('leaves a stored policy editable', () => {
-    expect(
-      admit({ rules: [{ ...NONE, ...on('events') }, ...policy.rules] }, { before: policy }).allowed,
-    ).toBe(true);
+  test('leaves a stored policy editable once it is accepted', () => {
+    const edited = { rules: [{ ...NONE, ...on('events') }, ...policy.rules] };
+    const { message } = admit(edited, { before: policy });
+    expect(admit(edited, { before: policy, accepted: readOffer(message) }).allowed).toBe(true);
   });
 });
 

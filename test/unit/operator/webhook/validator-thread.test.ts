@@ -38,7 +38,9 @@ test.each(['crash', 'exit', 'fill the memory'] as const)(
     startValidator(behaviour);
     const rejected = validator.read(BODY);
     const next = validator.read(BODY);
-    await expect(rejected).rejects.toThrow('webhook: the check of the object failed. Shorten the object.');
+    await expect(rejected).rejects.toThrow(
+      'webhook: the check of the object failed. Try again, or shorten the object.',
+    );
     expect(await next).toBe('validated');
   },
 );
@@ -60,7 +62,8 @@ test('a worker that exceeds its deadline is replaced, and only the current reque
   startValidator('hang');
   const rejected = validator.read(BODY);
   const next = validator.read(BODY);
-  const message = 'webhook: the check of the object took longer than 5 seconds. Shorten the object.';
+  const message =
+    'webhook: the check of the object took longer than 5 seconds. Try again, or shorten the object.';
   await Promise.all([expect(rejected).rejects.toThrow(message), clock.advance(5_000)]);
   expect(await next).toBe('validated');
 });
