@@ -23,7 +23,7 @@ import { Cluster } from './cluster.ts';
 import { listCrdFiles } from './crds.ts';
 import { Fleet } from './fleet.ts';
 import { NAMESPACE } from './policy.ts';
-import { PROTECTION_ENV, readProtections } from './protections.ts';
+import { readProtections } from './protections.ts';
 
 const OPERATOR = 'audit-policy-operator';
 const OPERATOR_GRACE_MS = 5_000;
@@ -86,7 +86,6 @@ export class Stage {
     // Settings in the user's shell are meant for another operator.
     for (const name of Object.keys(process.env))
       if (name.startsWith('AUDIT_POLICY_')) Reflect.deleteProperty(process.env, name);
-    Object.assign(process.env, PROTECTION_ENV);
     this.#operator = await startDaemon(OPERATOR, process.execPath, args, dir);
   }
 
