@@ -198,3 +198,14 @@ test('without a webhook, the metric names a cluster for as long as it references
     program.remove();
   }
 });
+
+test('check lists a policy without a gap whose next change the minimum would deny', async () => {
+  await configure({ args: [WEBHOOK] });
+  const isListed = async () => (await check('rebuild', '-n fleet')).join().includes('fleet/good');
+  expect(await isListed()).toBe(false);
+  await api.create('/api/v1/namespaces/audit-policy-system/configmaps', {
+    metadata: { name: 'audit-policy-minimum' },
+    data: { refuse: 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Request}]' },
+  });
+  expect(await isListed()).toBe(true);
+});

@@ -309,7 +309,10 @@ export function describeCertificates(getStage: () => WebhookStage): void {
       manager = run(flag, '--webhook-lint=false');
       await waitForWebhook();
       const { status, headers } = await stage.api.raw('POST', auditPolicies('default'), {
-        body: policyManifest('large', [{ level: 'Metadata', users: ['x'.repeat(7_680)] }]),
+        body: policyManifest('large', [
+          { level: 'Metadata', users: ['x'.repeat(7_680)] },
+          { level: 'Metadata' },
+        ]),
         query: { dryRun: 'All' },
       });
       expect([status, /7,\d+ bytes.*7,680/.test(headers.warning ?? '')]).toEqual([201, hasWarning]);
