@@ -74,6 +74,7 @@ export const ALERTED_STATES: Record<string, { minutes: number; states: string[] 
         'InvalidWindow',
         'TargetConflict',
         'PolicyRequired',
+        'PolicyDenied',
       ],
       ...['NameConflict', 'FieldConflict', 'Reverted', 'Forbidden', 'WriteRefused'],
       ...['NotWritten', 'OtherContent', 'LeftBehind', 'ControlPlaneUnreadable', 'Pending', 'Other'],
@@ -331,7 +332,11 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
       },
     ],
     isSilent: [
-      { when: 'Cluster API applies a new policy late', series: { [UNAUDITED]: '_x5 1x1 stale' }, minutes: 30 },
+      {
+        when: 'Cluster API applies a new policy late',
+        series: { [UNAUDITED]: '_x5 1x1 stale' },
+        minutes: 30,
+      },
     ],
   },
   AuditPolicyRecordsNothing: {

@@ -1,3 +1,4 @@
+import type { VerdictSource } from '../../src/operator/controllers/enqueue.ts';
 import { runManager } from '../../src/operator/controllers/manager.ts';
 import { KubeClient, type WriteRequest } from '../../src/framework/kube/client.ts';
 import { HttpTransport, type ExchangeInfo } from '../../src/framework/kube/http-transport.ts';
@@ -20,6 +21,7 @@ export interface OperatorOptions {
   isEverywhere?: boolean;
   kubeconfig?: string;
   settings?: Partial<PlanSettings>;
+  verdicts?: VerdictSource;
   revisionHistoryLimit?: number;
   dryRun?: boolean;
   /** The default is so long that cluster progress alone never triggers a policy status write during a test. */
@@ -87,6 +89,7 @@ export function startOperator(options: OperatorOptions): RunningOperator {
       random: Math.random,
       logger: options.logger ?? createLogger(process.env.AUDIT_POLICY_TEST_LOG ?? 'silent'),
       settings: { ...DEFAULT_SETTINGS, ...settings },
+      verdicts: options.verdicts,
       workers: 8,
       revisionHistoryLimit: options.revisionHistoryLimit ?? 10,
       namespaces,

@@ -32,7 +32,7 @@ import {
 } from '../../support/kinds.ts';
 import { readKubeconfig } from '../../support/kubeconfig.ts';
 import { createNamespace } from '../../support/namespace.ts';
-import { Program, buildProgram, type BuiltProgram } from '../../support/operator-process.ts';
+import { Program, buildProgram, type BuiltProgram, WITH_GAPS } from '../../support/operator-process.ts';
 import {
   describePermission,
   listGrants,
@@ -136,7 +136,7 @@ async function readManagerArgs(): Promise<string[]> {
 }
 
 async function startOperator(): Promise<void> {
-  const env = { KUBECONFIG: kubeconfig, POD_NAMESPACE: OPERATOR_NAMESPACE };
+  const env = { ...WITH_GAPS, KUBECONFIG: kubeconfig, POD_NAMESPACE: OPERATOR_NAMESPACE };
   running = new Program(program, await readManagerArgs(), env);
 }
 

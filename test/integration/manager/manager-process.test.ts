@@ -15,7 +15,7 @@ import {
   leases,
 } from '../../support/kinds.ts';
 import { createNamespace, createServiceAccount, createKubeconfig } from '../../support/namespace.ts';
-import { buildProgram, Program, type BuiltProgram } from '../../support/operator-process.ts';
+import { buildProgram, Program, type BuiltProgram, WITH_GAPS } from '../../support/operator-process.ts';
 
 const running = new Set<Program>();
 let program: BuiltProgram;
@@ -42,7 +42,7 @@ afterAll(() => {
 });
 
 function start(args: readonly string[], env: Record<string, string> = {}, file = program.path): Program {
-  const started = new Program(program, args, env, file);
+  const started = new Program(program, args, { ...WITH_GAPS, ...env }, file);
   running.add(started);
   void started.ended.then(() => running.delete(started));
   return started;

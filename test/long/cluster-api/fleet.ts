@@ -94,7 +94,10 @@ export class Fleet {
   /** Creates or edits the policy. No Machine starts with a revision whose name contains FATAL. */
   async writePolicy(name: string): Promise<Revision> {
     // The second user has characters that YAML, Helm or a shell could change on the way.
-    const rules = [{ level: 'None', users: [name, 'zoë "$x": #1'] }, { level: 'Metadata' }];
+    const rules = [
+      { level: 'None', users: [name, 'zoë "$x": #1'], nonResourceURLs: ['/healthz'] },
+      { level: 'Metadata' },
+    ];
     const path = auditPolicies(this.namespace, POLICY);
     const { metadata } = await this.api.apply(path, policyManifest(POLICY, rules), { fieldManager: 'test' });
     const hash = await until(async () => {

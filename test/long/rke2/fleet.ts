@@ -92,7 +92,10 @@ export class Fleet {
 
   /** Returns the new hash. No Machine starts with a revision whose name contains FATAL. */
   async writePolicy(revision: string): Promise<string> {
-    const rules = [{ level: 'None', users: [revision, 'zoë "$x": #1'] }, { level: 'Metadata' }];
+    const rules = [
+      { level: 'None', users: [revision, 'zoë "$x": #1'], nonResourceURLs: ['/healthz'] },
+      { level: 'Metadata' },
+    ];
     const path = kinds.auditPolicies(this.namespace, POLICY);
     const { metadata } = await this.api.apply(path, policyManifest(POLICY, rules), {
       fieldManager: 'test',

@@ -4,6 +4,7 @@ import { controllerRevisions } from '../../support/kinds.ts';
 
 const group = 'The policy is invalid';
 const TYPO = [{ level: 'None', user: ['system:kube-proxy'] }, { level: 'Metadata' }];
+const LEAK = [{ level: 'Request', resources: [{ resources: ['secrets'] }] }, { level: 'Metadata' }];
 /** kube-apiserver accepts the group `*` since 1.36. */
 const ANY_GROUP = [{ level: 'Metadata', resources: [{ group: '*' }] }];
 
@@ -32,6 +33,17 @@ export const invalidPolicyRows = defineRows({ group }, [
     message:
       'ClusterAuditPolicy "edited-into-errors-policy": invalid. rule 1: unknown field "user", did you mean "users"? Revision <deployed> stays deployed.',
     events: ['Warning ClusterAuditPolicyError'],
+  },
+  {
+    id: 'edited-into-a-gap',
+    given: 'Someone edits a deployed policy so that it logs Secrets, and no webhook denies the edit.',
+    arrange: (w) => w.deliver(),
+    act: (w) => w.editPolicy(LEAK),
+    condition: { status: 'False', reason: 'PolicyDenied' },
+    message:
+      'ClusterAuditPolicy "edited-into-a-gap-policy": rule 1 writes the content of … auditpolicy.dev/accepted-gaps: "…". Revision <deployed> stays deployed.',
+    events: ['Warning ClusterAuditPolicyError'],
+    requeue: 'after 1m',
   },
   {
     id: 'corrected',

@@ -35,6 +35,7 @@ const SHARED_CAUSE_STATES: ReadonlySet<string> = new Set([
     'HelmReleaseSuspended',
     'NotWritten',
     'OtherContent',
+    'PolicyDenied',
     'PolicyNotFound',
     'PolicyRefused',
   ] satisfies (Reason | ReportReason)[]),

@@ -2,15 +2,19 @@ import { CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
 import { ANNOTATION_PENDING_TESTS, revisionName } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { buildAnnotationPatch, buildRevision } from '../../plan/writes/manifests.ts';
+import type { Judge } from '../../plan/objects/audit-policy.ts';
 import { readStoredRevision, type StoredRevision } from '../../plan/objects/revision.ts';
 import { formatPendingTests } from '../../plan/objects/pending-tests.ts';
+import type { AcceptedPolicy } from '../../../policy/content.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import type { PendingTestsLedger } from '../cluster/pending-tests-ledger.ts';
+import { withSourceDelays } from '../policy/copies.ts';
 
 interface Options {
   client: KubeClient;
   cache: ClusterStore;
   pendingTests: PendingTestsLedger;
+  judge?: Judge | undefined;
 }
 
 /** Ends the pending tests that a namespace no longer waits for, and stores the others on its ControllerRevisions. */
@@ -49,18 +53,31 @@ function findRevision(
   return revisions.byIndex('namespace', namespace).find(({ sha256 }) => sha256.startsWith(hash));
 }
 
+/** A stored revision is not judged again, so only an admitted revision may be stored. */
+function findAdmitted(
+  { cache, judge }: Options,
+  namespace: string,
+  hash: string,
+): AcceptedPolicy | undefined {
+  return cache.policies.byIndex('namespace', namespace).find((policy) => {
+    const {
+      content: { accepted },
+      gapAnnotation = '',
+    } = withSourceDelays(cache, policy);
+    return accepted?.hash === hash && (!judge || judge(accepted, gapAnnotation).state === 'admitted');
+  })?.content.accepted;
+}
+
 /** A namespace that is still waiting may not have stored the revision yet. */
 async function writePendingTests(
-  { cache, client }: Options,
+  options: Options,
   { namespace, hash, text }: { namespace: string; hash: string; text: string | undefined },
   signal: AbortSignal,
 ): Promise<void> {
+  const { cache, client } = options;
   const annotations = { [ANNOTATION_PENDING_TESTS]: text ?? null };
   const revision = findRevision(cache, namespace, hash);
-  const policy = cache.policies
-    .byIndex('namespace', namespace)
-    .map(({ content }) => content.accepted)
-    .find((accepted) => accepted?.hash === hash);
+  const policy = revision ? undefined : findAdmitted(options, namespace, hash);
   const written = revision
     ? await client.mergePatch(CONTROLLER_REVISIONS, revision, buildAnnotationPatch(revision, annotations), {
         signal,

@@ -167,7 +167,11 @@ function waitForCanary(p: Platform): Promise<[string, string]> {
 }
 
 export function addRule({ files }: Platform, user: string): void {
-  files.edit('policy.yaml', '    rules:\n', `$&      - {level: None, users: [${user}]}\n`);
+  files.edit(
+    'policy.yaml',
+    '    rules:\n',
+    `$&      - {level: None, users: [${user}], nonResourceURLs: [/healthz]}\n`,
+  );
 }
 
 /** Returns the policy's hash. */

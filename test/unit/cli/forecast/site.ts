@@ -167,12 +167,16 @@ export class Site {
     if (path.endsWith('/deployments'))
       return toList([
         {
-          metadata: { name: 'operator' },
+          metadata: { name: 'operator', namespace: 'audit-policy-system' },
           spec: {
             template: {
               spec: {
                 containers: [
-                  { args: this.#options.args ?? (this.#options.traits?.injection && ['--injection']) },
+                  {
+                    args: this.#options.args ?? (this.#options.traits?.injection && ['--injection']),
+                    // The model's operator does not check for gaps.
+                    env: [{ name: 'AUDIT_POLICY_WEBHOOK_LINT_ENFORCE', value: 'false' }],
+                  },
                 ],
               },
             },

@@ -16,6 +16,7 @@ const WARNINGS: Partial<Record<Reason, EventReason>> = {
   InvalidReference: 'ClusterAuditPolicyError',
   PolicyNotFound: 'ClusterAuditPolicyError',
   PolicyRefused: 'ClusterAuditPolicyError',
+  PolicyDenied: 'ClusterAuditPolicyError',
   PolicyUnfit: 'ClusterAuditPolicyError',
   HashCollision: 'ClusterAuditPolicyError',
   RemoteTargetUnsupported: 'AuditPolicyConfigMapError',
@@ -40,7 +41,7 @@ export function describeObstacle(cluster: Assessment, decision: Decision & { ste
   if (reason === 'Paused' || reason === 'DryRun')
     return { status: isDelivered ? 'True' : 'False', reason, message: describeReadOnly(cluster, explain()) };
   const wait = nameWait(cluster, cause);
-  const found = { status: 'False', reason, wait, isKept: keepsStoredCondition(cluster, cause) } as const;
+  const found = { status: 'False', reason, wait, isKept: isKept(cluster, cause) } as const;
   if (deployment.auditPolicy === undefined && cause !== 'TargetConflict' && !hasLostReference(cluster)) {
     const left = `${terms.kind} "${deployment.name}": hash ${target?.policyRef?.hash ?? '(none)'} is still in the ${terms.place}.`;
     return { ...found, message: `${left} ${explain()}` };
@@ -76,6 +77,11 @@ function describeReadOnly({ deployed, desired }: Assessment, why: string): strin
       ? undefined
       : `Revision ${desired.hash} is desired.`,
   );
+}
+
+/** A verdict usually takes milliseconds, which is not worth a status write for each cluster. */
+function isKept(cluster: Assessment, cause: Obstacle['cause']): boolean {
+  return cause === 'verdict' || keepsStoredCondition(cluster, cause);
 }
 
 function keepsStoredCondition(cluster: Assessment, cause: Obstacle['cause']): boolean {
