@@ -23,7 +23,6 @@ import { Cluster } from './cluster.ts';
 import { listCrdFiles } from './crds.ts';
 import { Fleet } from './fleet.ts';
 import { NAMESPACE } from './policy.ts';
-import { readProtections } from './protections.ts';
 
 const OPERATOR = 'audit-policy-operator';
 const OPERATOR_GRACE_MS = 5_000;
@@ -100,7 +99,7 @@ export class Stage {
     const objects = await readConfigObjects('webhook');
     for (const webhook of asArray(objects[0]?.webhooks, 'webhooks'))
       asRecord(dig(webhook, 'clientConfig', 'service'), 'service').port = this.#webhookPort;
-    await installObjects(this.api, [...objects, ...(await readProtections())]);
+    await installObjects(this.api, objects);
   }
 
   /** @throws Error if the operator has exited, or if the fleet has failed unexpectedly */
