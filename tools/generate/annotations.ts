@@ -91,7 +91,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_CANARY_WAVE,
     'ClusterAuditPolicy',
     '`-1`',
-    'The last wave that may test a revision. Later waves wait for [proof](rollout-rules.md#proof-from-the-canary-wave). An invalid value holds every wave.',
+    'Overrides the last wave that may test a revision. Later waves wait for [proof](rollout-rules.md#proof-from-the-canary-wave). Default: the earliest wave with the same rules. An invalid value holds every wave.',
   ],
   [
     ANNOTATION_SOAK,

@@ -1,12 +1,11 @@
 import { PRESETS } from '../../src/analysis/presets/all.ts';
 import { dropK0sLeaseRenewals } from '../../src/analysis/presets/parts.ts';
 import { type CommentedRule, KUBERNETES_APIS } from '../../src/analysis/presets/preset.ts';
-import { ANNOTATION_CANARY_WAVE } from '../../src/api/names.ts';
 import { formatPreset } from '../../src/cli/commands/generate.ts';
 import type { ManifestName } from '../../src/cli/output/policy-manifest.ts';
 
 const PRESET = 'baseline';
-const MANIFEST = { name: PRESET, namespace: 'fleet', annotations: { [ANNOTATION_CANARY_WAVE]: '-1' } };
+const MANIFEST = { name: PRESET, namespace: 'fleet' };
 
 /** The examples' copies of the preset, by their path in the repository. */
 export const examplePolicies: Readonly<Record<string, () => string>> = {

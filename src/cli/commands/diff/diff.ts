@@ -50,7 +50,7 @@ With -f, compares the policies and ClusterDeployments in the files with those in
 the management cluster. If a reference changes, the old and new policies
 are compared. The output lists the clusters that would be updated, wave by wave,
 with soak times, the next maintenance window, any consent that is needed, and
-the risk to etcd's quorum. With a canary wave, it says whether the revision has
+the risk to etcd's quorum. With waves, it says whether the revision has
 passed there, will be tested first, or would stall. It cannot know how long an
 update takes, or which cluster becomes the canary. An annotation that a file
 omits is removed if an earlier apply set it. The operator's settings, including

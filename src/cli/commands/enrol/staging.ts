@@ -4,9 +4,16 @@ import type { ClusterStore } from '../../../operator/controllers/cluster-store.t
 import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
 import { findKind } from '../../../operator/plan/facts/kind.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
+import { NO_POLICY } from '../../../operator/plan/objects/changes.ts';
+import type { CanaryWave } from '../../../operator/plan/order/canary-wave.ts';
+import { toFleetMember } from '../../../operator/plan/order/member.ts';
 import { findTesters, type Mismatch } from '../../../operator/plan/order/testers.ts';
 import { formatKind } from '../../fleet/canary-wave.ts';
-import { findStagingProblem, type StagingProblem } from '../../fleet/forecast/staging.ts';
+import {
+  createCanaryWaveFinder,
+  findStagingProblem,
+  type StagingProblem,
+} from '../../fleet/forecast/staging.ts';
 import { listNames, MAX_NAMES } from '../../fleet/names.ts';
 import type { OperatorDeployment } from '../../fleet/read/operator-deployment.ts';
 import { findRolloutScope, findServingOperator } from '../../fleet/read/operator-settings.ts';
@@ -30,10 +37,16 @@ interface Tester extends Pick<ClusterDeployment, 'key' | 'name' | 'namespace' | 
   problem?: string | undefined;
 }
 
+interface Location {
+  kind: string;
+  scope: string | undefined;
+}
+
 const PROBLEMS: Readonly<Record<StagingProblem, string>> = {
   noReference: 'has no valid policy',
   observer: 'has not opted in to rollouts',
   managed: 'has a managed control plane',
+  ignoresPolicy: 'ignores its policy',
   noTarget: 'does not exist, or has no delivery path',
   noValidPolicy: 'has no valid policy',
   deleting: 'is being deleted',
@@ -52,20 +65,25 @@ export function checkStaging(
   enrolled: Enrolled,
   site: Site,
 ): string[] {
-  const { canaryWave, name } = enrolled.policy;
-  if (canaryWave === undefined) return [];
-  const testers = listTesters(added, first, enrolled, site);
+  const { name } = enrolled.policy;
   const locate = ({ key, namespace }: { key: string; namespace: string }) => ({
     kind:
       findKind({ target: site.cache.targets.get(key), capiCluster: findCapiCluster(site.cache, key) }) ?? '',
     scope: findRolloutScope(site.operators, namespace),
   });
   const groups = Map.groupBy(added, (each) => JSON.stringify(locate(each)));
-  const results = [...groups.values()].map((group) => {
+  const results = [...groups.values()].flatMap((group) => {
     const [sample] = group as [SurveyedCluster];
     const own = { ...locate(sample), hash: enrolled.policy.content.accepted?.hash };
-    const judged = testers.map((tester) => {
-      const { cause } = findTesters([{ ...tester, ...locate(tester) }], own, canaryWave);
+    const found = findCanaryWave(own, first, enrolled, site, locate);
+    if (found === undefined) return [];
+    const { acceptsAnyKind, wave: canaryWave } = found;
+    const judged = listTesters(added, first, enrolled, site, canaryWave).map((tester) => {
+      const { cause } = findTesters(
+        [{ ...tester, ...locate(tester) }],
+        { ...own, acceptsAnyKind },
+        canaryWave,
+      );
       const texts: Record<Mismatch, string> = {
         wave: `is in a wave after ${canaryWave}`,
         scope: 'is in another rollout scope',
@@ -75,8 +93,9 @@ export function checkStaging(
       const problem = cause === 'wave' ? texts.wave : (tester.problem ?? (cause && texts[cause]));
       return { ...tester, problem };
     });
-    return { group, sample, judged, able: judged.filter(({ problem }) => problem === undefined) };
+    return { canaryWave, group, sample, judged, able: judged.filter(({ problem }) => problem === undefined) };
   });
+  if (enrolled.policy.canaryWave === undefined && results.length === 0) return [];
   const unread = site.onlyNamespace && `You can read only namespace "${site.onlyNamespace}".`;
   const isTested = (key?: string) =>
     results.some(({ able }) => able.some((each) => each.key === (key ?? each.key)));
@@ -96,7 +115,7 @@ export function checkStaging(
         .flat()
         .join(' '),
     );
-  return results.flatMap(({ able, group, judged, sample }) => {
+  return results.flatMap(({ able, canaryWave, group, judged, sample }) => {
     if (able.some(({ isInFolder }) => isInFolder)) return [];
     const [names, kind] = [listNames(group, true), formatKind(locate(sample).kind)];
     if (able.length > 0)
@@ -111,6 +130,34 @@ export function checkStaging(
   });
 }
 
+/** Returns the canary wave that a new production cluster will have after the commit, or undefined if its own wave tests the policy. */
+function findCanaryWave(
+  own: Location & { hash: string | undefined },
+  first: ReadonlySet<string>,
+  { deployments, policy }: Enrolled,
+  { cache, nowMs }: Site,
+  locate: (cluster: { key: string; namespace: string }) => Location,
+): CanaryWave | undefined {
+  const follower = { desired: own.hash, latestHash: NO_POLICY, finished: new Map<string, never>() };
+  const inFolder = [
+    ...[...deployments.values()].filter(({ auditPolicy }) => auditPolicy === policy.name),
+    ...[...first].map((key) => ({ key, namespace: key.split('/')[0] ?? '', wave: FIRST_WAVE })),
+  ].map((each) => ({ ...follower, ...locate(each), wave: each.wave }));
+  const live = cache.deployments.list().flatMap((each) => {
+    const member = toFleetMember(observeDeployment(cache, each, nowMs));
+    return member ? { ...member, scope: locate(each).scope } : [];
+  });
+  const find = createCanaryWaveFinder([...inFolder, ...live].filter(({ scope }) => scope === own.scope));
+  const found = find({
+    ...follower,
+    kind: own.kind,
+    wave: 0,
+    policyName: policy.name,
+    canaryWave: policy.canaryWave,
+  });
+  return found && (policy.canaryWave !== undefined || found.wave < 0) ? found : undefined;
+}
+
 function describeProblems(testers: readonly Tester[]): string[] {
   return testers.slice(0, MAX_NAMES).map(({ key, problem = '' }) => `${key} ${problem}.`);
 }
@@ -121,9 +168,9 @@ function listTesters(
   first: ReadonlySet<string>,
   { deployments, policy }: Enrolled,
   site: Site,
+  canaryWave: number,
 ): Tester[] {
   const { cache, nowMs, operators } = site;
-  const { canaryWave = FIRST_WAVE } = policy;
   const folderHash = policy.content.accepted?.hash;
   // A pause or a hold of the folder's policy also stops the clusters that wait for the test.
   const runningPolicy = { ...policy, paused: false, propagation: 'Immediate' as const };

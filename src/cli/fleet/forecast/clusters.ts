@@ -1,10 +1,11 @@
+import type { Observed } from '../../../operator/plan/types.ts';
 import { observeInFleet } from './fleet-state.ts';
 import { forecastEditImpact, type EditImpact } from './forecast.ts';
 import type { OperatorDeployment } from '../read/operator-deployment.ts';
 import { findServingOperator, resolveSettings, type OperatorSettings } from '../read/operator-settings.ts';
 import type { Fleet } from '../read/read-fleet.ts';
 import type { AssumedVersionOption } from '../../input/options.ts';
-import { warnAboutOrder } from './first-wave.ts';
+import { warnAboutOrder } from './skipped-waves.ts';
 import { forecastProof } from './proof.ts';
 
 export type SettingsByNamespace = ReadonlyMap<string, OperatorSettings>;
@@ -40,13 +41,15 @@ export async function forecastClusters(
     });
     const ordered = impacts.filter(({ impact }) => followsWaves(impact)).map(({ observed }) => observed);
     const { proofs, warnings: stalls } = forecastProof(ordered, forecast);
-    const unguarded = ordered.filter(
-      ({ deployment, policy }) => deployment.wave <= (policy?.canaryWave ?? Infinity),
-    );
+    const unguarded = ordered.filter((each) => !isAfterCanaryWave(each));
     for (const { impact, key } of impacts) clusters.push({ ...impact, proof: proofs.get(key) });
-    warnings.push(...stalls, ...warnAboutOrder(unguarded, forecast, resolved));
+    warnings.push(...stalls, ...warnAboutOrder(unguarded, forecast));
   }
   return { clusters, settings, warnings };
+}
+
+function isAfterCanaryWave({ deployment, fleet, policy }: Observed): boolean {
+  return deployment.wave > (fleet?.canaryWave?.wave ?? policy?.canaryWave ?? Infinity);
 }
 
 function followsWaves({ reason, schedule, wanted, willRoll }: EditImpact): boolean {

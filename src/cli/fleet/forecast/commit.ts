@@ -104,7 +104,7 @@ export async function forecastCommit(commit: Commit, io: Pick<Io, 'err'>): Promi
     ...warnAboutMissingClusters(missingClusters),
     ...desired.flatMap(({ key }) => live.policyWarnings.get(key) ?? []),
     ...(isReordered
-      ? await warnAboutNextEdit(fleet, { before, pruned, moved, impacts: forecast.clusters, getScope })
+      ? await warnAboutNextEdit(fleet, { before, pruned, impacts: forecast.clusters, getScope })
       : []),
     ...forecast.warnings,
   ]);

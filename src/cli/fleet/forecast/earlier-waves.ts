@@ -18,9 +18,14 @@ export function describeClosest(
   clusters: readonly Observed[],
   own: Observed,
   settings: PlanSettings,
+  acceptsAnyKind = false,
 ): string {
   const roles = clusters.map((observed) => ({ ...toTestRole(deriveFacts(observed)), observed }));
-  const { cause, closest } = findTesters(roles, toTestRole(deriveFacts(own)), Infinity);
+  const { cause, closest } = findTesters(
+    roles,
+    { ...toTestRole(deriveFacts(own)), acceptsAnyKind },
+    Infinity,
+  );
   const described = closest.map((each) => {
     const { name, namespace } = each.observed.deployment;
     const problem = cause ? describeMismatch(cause, each) : findReason(each.observed, settings);

@@ -1,8 +1,10 @@
 import { ANNOTATION_CANARY_WAVE } from '../../../api/names.ts';
 import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
 import { INVALID_CANARY_WAVE } from '../../../operator/plan/objects/audit-policy.ts';
+import type { CanaryWave } from '../../../operator/plan/order/canary-wave.ts';
 import type { FleetMember } from '../../../operator/plan/order/member.ts';
-import { findNeededProof } from '../../../operator/plan/order/proof-wait.ts';
+import { findCanaryWaveInFleet, findNeededProof } from '../../../operator/plan/order/proof-wait.ts';
+import { isHeldBack } from '../../../operator/plan/order/standing.ts';
 import { findTesters, toTestRole, type TestRole } from '../../../operator/plan/order/testers.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { formatKind } from '../canary-wave.ts';
@@ -26,32 +28,37 @@ export function forecastProof(
   const members = ordered.flatMap((observed) => {
     const member = index.getMember(observed.deployment.key);
     const summary = index.summary(observed.deployment.namespace, member?.desired ?? '');
+    const found = member && findCanaryWaveInFleet(member, index);
     // The forecast of a halt says more.
-    const state = member && summary.halt === undefined ? findNeededProof(member, summary) : undefined;
-    return member && state ? { member, observed, state } : [];
+    const state = member && summary.halt === undefined ? findNeededProof(member, found, summary) : undefined;
+    return member && found && state ? { found, member, observed, state } : [];
   });
   const starting = forecast.all.flatMap((each) => {
     const role = toStartingTestRole(each, forecast);
     return role ? { ...role, scope: getScope(each.deployment, settings) } : [];
   });
-  const groups = Map.groupBy(members, ({ member }) =>
-    [getScope(member, settings), member.desired, member.kind, member.canaryWave].join(),
+  const groups = Map.groupBy(members, ({ found, member }) =>
+    [getScope(member, settings), member.desired, member.kind, found.wave, found.acceptsAnyKind].join(),
   );
   const proofs = new Map<string, ProofForecast>();
   const warnings: string[] = [];
   for (const group of groups.values()) {
-    const [{ member, observed, state: current }] = group as [(typeof members)[number]];
-    const { canaryWave = Infinity, desired: hash, kind } = member;
-    const { testers } = findTesters(starting, { hash, kind, scope: getScope(member, settings) }, canaryWave);
+    const [{ found, member, observed, state: current }] = group as [(typeof members)[number]];
+    const { acceptsAnyKind, wave: canaryWave } = found;
+    const { desired: hash, kind } = member;
+    const own = { acceptsAnyKind, hash, kind, scope: getScope(member, settings) };
+    const { testers } = findTesters(starting, own, canaryWave);
     const isInvalid = canaryWave === INVALID_CANARY_WAVE;
     const isDue = current === 'testing' || testers.length > 0;
-    const missing = forecast.isPartial && !isInvalid ? 'unknown' : 'stalls';
+    // The end of a hold may also release the canary wave.
+    const isOpen = forecast.isPartial || group.every((each) => isHeldBack(deriveFacts(each.observed)));
+    const missing = isOpen && !isInvalid ? 'unknown' : 'stalls';
     const state = current === 'passed' ? current : isDue ? 'awaitsTest' : missing;
     for (const each of group)
       proofs.set(each.member.key, { state, canaryWave: isInvalid ? null : canaryWave });
     if (state !== 'stalls') continue;
     const subject = `${nameClusters(group.map((each) => each.observed))} would not get revision ${hash ?? ''}`;
-    warnings.push(`${subject}, because ${describeStall(member, observed, forecast)}`);
+    warnings.push(`${subject}, because ${describeStall(member, found, observed, forecast)}`);
   }
   return { proofs, warnings };
 }
@@ -63,17 +70,22 @@ function toStartingTestRole(observed: Observed, forecast: FleetForecast): TestRo
   const { deployment, policy } = observed;
   const member = forecast.index.getMember(deployment.key);
   if (member === undefined) return toTestRole(facts);
-  const { canaryWave = Infinity, desired, kind, wave } = member;
+  const { desired, kind, wave } = member;
+  const canaryWave = findCanaryWaveInFleet(member, forecast.index)?.wave ?? Infinity;
   const isForced = [deployment.changeNow, policy?.changeNow].includes(desired);
   return { wave: isForced ? Math.min(wave, canaryWave) : wave, kind, hash: desired };
 }
 
-function describeStall(member: FleetMember, observed: Observed, forecast: FleetForecast): string {
-  const { canaryWave = Infinity, kind } = member;
+function describeStall(
+  { kind }: FleetMember,
+  { acceptsAnyKind, wave: canaryWave }: CanaryWave,
+  observed: Observed,
+  forecast: FleetForecast,
+): string {
   if (canaryWave === INVALID_CANARY_WAVE)
     return `annotation ${ANNOTATION_CANARY_WAVE} of the policy is invalid. Correct it.`;
   const earlier = listUpToWave(canaryWave, observed, forecast);
   return earlier.length === 0
-    ? `no cluster${forecast.settings.rolloutScope === 'fleet' ? '' : ' of that namespace'} is in wave ${canaryWave} or lower. Move a cluster of this kind (${formatKind(kind)}) there, or change annotation ${ANNOTATION_CANARY_WAVE}.`
-    : `wave ${canaryWave} cannot test it: ${describeClosest(earlier, observed, forecast.settings)}. That wave needs a working cluster of the same kind (${formatKind(kind)}) with the same rules.`;
+    ? `no cluster${forecast.settings.rolloutScope === 'fleet' ? '' : ' of that namespace'} is in wave ${canaryWave} or lower. Move a cluster of this kind (${formatKind(kind)}) there, or set annotation ${ANNOTATION_CANARY_WAVE} to a wave that may test it.`
+    : `wave ${canaryWave} cannot test it: ${describeClosest(earlier, observed, forecast.settings, acceptsAnyKind)}. That wave needs a working cluster${acceptsAnyKind ? '' : ` of the same kind (${formatKind(kind)})`} with the same rules.`;
 }

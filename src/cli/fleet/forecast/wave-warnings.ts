@@ -6,9 +6,12 @@ import {
 import type { PlanSettings } from '../../../operator/plan/types.ts';
 import type { ClusterFacts } from '../../../operator/plan/facts/facts.ts';
 import { INVALID_CANARY_WAVE } from '../../../operator/plan/objects/audit-policy.ts';
+import type { CanaryWave } from '../../../operator/plan/order/canary-wave.ts';
+import { toFleetMember } from '../../../operator/plan/order/member.ts';
 import { findTesters, toTestRole, type TestRole } from '../../../operator/plan/order/testers.ts';
 import { formatKind } from '../canary-wave.ts';
 import { listNames, nameClusters } from '../names.ts';
+import { createCanaryWaveFinder } from './staging.ts';
 
 export const PROOF_ADVICE = `give the policy the annotation ${ANNOTATION_CANARY_WAVE}, with the last wave of staging`;
 
@@ -47,35 +50,58 @@ export function warnAboutMissingPolicies(
   );
 }
 
-export function toEditTestRole(facts: ClusterFacts): TestRole {
-  return { ...toTestRole(facts), policyName: facts.policy?.name };
+/** Alike clusters after their canary wave, and the clusters that could test their next edit. */
+export interface StagedGroup {
+  clusters: [ClusterFacts, ...ClusterFacts[]];
+  canaryWave: CanaryWave;
+  testers: ClusterFacts[];
 }
 
-/** Returns the clusters of one rollout scope for which no cluster of the canary wave could test an edit. */
-export function findUntestedClusters(clusters: readonly ClusterFacts[]): ClusterFacts[] {
-  const later = clusters.filter(
-    ({ deployment, isInstalled, policy: { canaryWave = Infinity } = {} }) =>
-      isInstalled && deployment.wave > canaryWave && canaryWave !== INVALID_CANARY_WAVE,
+function toEditTestRole(facts: ClusterFacts): TestRole & { facts: ClusterFacts } {
+  return { ...toTestRole(facts), policyName: facts.policy?.name, facts };
+}
+
+/** Groups the clusters of one rollout scope whose next edit needs proof. */
+export function listStagedGroups(scope: readonly ClusterFacts[]): StagedGroup[] {
+  const members = new Map(scope.map((facts) => [facts, toFleetMember(facts)]));
+  const findCanaryWave = createCanaryWaveFinder([...members.values()].flatMap((each) => each ?? []));
+  const later = [...members].flatMap(([facts, member]) => {
+    const canaryWave = member && facts.isInstalled && facts.policy ? findCanaryWave(member) : undefined;
+    const needsProof = canaryWave && canaryWave.wave < facts.deployment.wave;
+    return needsProof && canaryWave.wave !== INVALID_CANARY_WAVE
+      ? { ...toEditTestRole(facts), canaryWave }
+      : [];
+  });
+  const roles = scope.map(toEditTestRole);
+  const groups = Map.groupBy(later, ({ canaryWave, facts, hash, kind, policyName }) =>
+    [policyName, hash, kind, facts.policy?.canaryWave, canaryWave.wave, canaryWave.acceptsAnyKind].join(),
   );
-  const roles = clusters.map(toEditTestRole);
-  return groupAlike(later).flatMap((group) => {
-    const [own] = group as [ClusterFacts];
-    const { cause } = findTesters(roles, toEditTestRole(own), own.policy?.canaryWave ?? Infinity);
-    return cause ? group : [];
+  return [...groups.values()].map((group) => {
+    const [{ canaryWave, ...own }, ...others] = group as [(typeof later)[number], ...typeof later];
+    const { testers } = findTesters(
+      roles,
+      { ...own, acceptsAnyKind: canaryWave.acceptsAnyKind },
+      canaryWave.wave,
+    );
+    return {
+      clusters: [own.facts, ...others.map(({ facts }) => facts)],
+      canaryWave,
+      testers: testers.map(({ facts }) => facts),
+    };
   });
 }
 
-export function warnAboutUntestedKinds(untested: readonly ClusterFacts[], isPartial: boolean): string[] {
-  return groupAlike(untested).map((group) => {
-    const [own] = group as [ClusterFacts];
-    const { canaryWave = Infinity, name = '' } = own.policy ?? {};
-    return `${nameClusters(group)}: every edit of policy "${name}" would stall, because no cluster of this kind (${formatKind(toTestRole(own).kind)}) has that policy in wave ${canaryWave} or lower${isPartial ? ', unless one is in a namespace that was not checked' : ''}. Move a cluster there, or change annotation ${ANNOTATION_CANARY_WAVE}`;
-  });
+export function hasNoTester({ testers }: StagedGroup): boolean {
+  return testers.length === 0;
 }
 
-function groupAlike(clusters: readonly ClusterFacts[]): ClusterFacts[][] {
-  const groups = Map.groupBy(clusters, (each) =>
-    [each.policy?.name, each.desired?.hash, each.policy?.canaryWave, toTestRole(each).kind].join(),
-  );
-  return [...groups.values()];
+export function warnAboutMissingTester({ canaryWave, clusters }: StagedGroup, isPartial: boolean): string {
+  const [own] = clusters;
+  const ofKind = canaryWave.acceptsAnyKind ? '' : ` of this kind (${formatKind(toTestRole(own).kind)})`;
+  return `${nameClusters(clusters)}: every edit of policy "${own.policy?.name ?? ''}" would stall, because no cluster${ofKind} has that policy in wave ${canaryWave.wave} or lower${isPartial ? ', unless one is in a namespace that was not checked' : ''}. Move a cluster there, or ${suggestOwnTest(clusters)}`;
+}
+
+export function suggestOwnTest(clusters: readonly ClusterFacts[]): string {
+  const wave = Math.min(...new Set(clusters.map(({ deployment }) => deployment.wave)));
+  return `set the policy's annotation ${ANNOTATION_CANARY_WAVE} to "${wave}", so that these clusters test its edits`;
 }

@@ -24,7 +24,7 @@ export function explainMissingProof(
   const held = clusters.filter((each) => each.wait?.for === 'unproven' || suspectsRevision(each));
   if (held.length === 0) return undefined;
   const identify = (each: ClusterState) =>
-    [each.canaryWave, each.kind, placeInScope(each, layout).scope].join();
+    [each.canaryWave, each.acceptsAnyKind, each.kind, placeInScope(each, layout).scope].join();
   const groups = [...Map.groupBy(held, identify).values()];
   const parts = groups.slice(0, MAX_NAMES).map((group) => explainGroup(group, fleet, layout));
   const explained = new Set(
@@ -77,7 +77,7 @@ function explainGroup(
   const [first] = held as [ClusterState];
   const { canaryWave, kind, policy } = first;
   const untested = `${name(held)}: untested in the canary wave`;
-  // The value is invalid, or the user may read only the reports. The operator's message has the steps for both.
+  // The value is invalid or not stored, or the user may read only the reports. The operator's message has the steps.
   if (typeof canaryWave !== 'number')
     return { why: [`${untested}.`], next: listNotes(held, layout), last: [], testers: [] };
   const roles = fleet.flatMap((each) =>
@@ -113,9 +113,9 @@ function explainGroup(
         : ofKind.length > 0
           ? giveRules
           : `Move a cluster of this kind (${formatKind(kind)}) into that wave${cause === 'scope' ? `, in namespace "${first.namespace}"` : ''}.`,
-      `If the waves have changed, correct the policy's annotation ${ANNOTATION_CANARY_WAVE}.`,
+      `If the waves have changed, set the policy's annotation ${ANNOTATION_CANARY_WAVE}.`,
       testers.length === 0
-        ? 'If the policy is not meant to have a staging cluster, remove that annotation. Any of its clusters can then be the canary.'
+        ? `If the policy is not meant to have a staging cluster, set that annotation to "${Math.min(...new Set(held.map((each) => each.wave)))}". Any cluster of that wave can then be the canary.`
         : '',
     ],
     last: suggestForce(first, layout),

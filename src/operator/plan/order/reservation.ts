@@ -4,11 +4,11 @@ import type { Wait } from '../waits.ts';
 import { isHeldBack } from './standing.ts';
 
 /**
- * An untested revision does not start in a later wave while a ClusterDeployment of an earlier wave desires it (ADR 25).
+ * A reservation tells a wave that is on its way to testing a revision from a wave that is blocked (ADR 25).
  *
- * Each such ClusterDeployment reserves the test, whatever keeps it from starting. The earliest wave with a reservation is the first wave.
- * Reservations end when a running cluster has finished an update to the revision. The best state in the first wave decides only
- * what the later waves report:
+ * Each ClusterDeployment that desires an untested revision reserves the test, whatever keeps it from starting. The earliest wave with a
+ * reservation is the first wave. Reservations end when a running cluster has finished an update to the revision. The best state in the
+ * first wave decides what the waves that need proof report:
  *
  * - `active`: the cluster is updating, queued or waiting for its window.
  * - `delayed`: the cluster has a problem that may end by itself, and its roll deadline has not passed.

@@ -23,14 +23,16 @@ export type Mismatch = 'wave' | 'scope' | 'kind' | 'rules';
  */
 export function findTesters<T extends TestRole>(
   roles: readonly T[],
-  own: Omit<TestRole, 'wave'>,
+  own: Omit<TestRole, 'wave'> & { acceptsAnyKind?: boolean | undefined },
   canaryWave: number,
 ): { testers: T[]; closest: T[]; cause?: Mismatch } {
   const inWave = roles.filter(({ wave }) => wave <= canaryWave);
   if (inWave.length === 0) return { testers: [], closest: [], cause: 'wave' };
   const inScope = inWave.filter(({ scope }) => scope === own.scope);
   if (inScope.length === 0) return { testers: [], closest: inWave, cause: 'scope' };
-  const ofKind = inScope.filter(({ kind = own.kind }) => kind === (own.kind ?? kind));
+  const ofKind = inScope.filter(
+    ({ kind = own.kind }) => own.acceptsAnyKind === true || kind === (own.kind ?? kind),
+  );
   if (ofKind.length === 0) return { testers: [], closest: inScope, cause: 'kind' };
   const isCopy = ({ policyName }: T) => policyName !== undefined && policyName === own.policyName;
   const testers = ofKind.filter((each) => each.hash === own.hash || isCopy(each));

@@ -114,9 +114,10 @@ describe('a revision is halted only if it caused the failure', () => {
   });
 
   test.each(problems.filter(([name]) => name.includes('drain')))(
-    'after %s in the canary, another cluster becomes the canary',
+    'after %s in the canary, another cluster that may test becomes the canary',
     async (_, begin) => {
       const [canary] = await startThreeWaves();
+      model.canaryWave = 1;
       edit();
       await until(() => changed.length > 0);
       await begin(canary!);
@@ -320,15 +321,13 @@ describe('the canary is representative of the clusters that follow it', () => {
     expect(broken).toEqual(['c0']);
   });
 
-  test('the production cluster waits for an unhealthy staging cluster only until the deadline', async () => {
+  test('the production cluster waits for an unhealthy staging cluster beyond the deadline', async () => {
     const [staging] = await startThreeWaves();
     failOldestNode(staging!);
     await pass(2);
     edit();
-    await pass(29);
+    await pass(69);
     expect(changed).toEqual([]);
-    await pass(40);
-    expect(running()).toEqual(['c1', 'c2']);
   });
 
   test('a cluster whose nodes the operator can observe is preferred as the canary', async () => {

@@ -323,9 +323,9 @@ describe('two waves', () => {
     release('c', 'settled');
     deployment('c', '1');
     slots.finishReconcile('ns/c', ['wave']);
-    expect(woken).toEqual([]);
+    expect(woken).not.toContain('ns/c');
     deployment('a', '2');
-    expect(woken).toEqual(['ns/c']);
+    expect(woken).toContain('ns/c');
   });
 
   test('a cluster whose reconcile has failed still blocks the next wave', () => {

@@ -139,6 +139,7 @@ describe('the order of waves', () => {
 
   test('production waits for a staging cluster that is busy after a long hold', async () => {
     await start();
+    model.canaryWave = 0;
     model.edit('p', { rules: 'second', propagation: 'Hold' });
     await pass(40);
     failNode(staging);
@@ -178,9 +179,10 @@ test.each<[string, RegExp, () => unknown, Partial<Traits>?]>([
   ['hibernates', /paused/, () => (staging.plane = { ...staging.plane, pause: 'spec' })],
   ['gets no consent', /consent/, () => undefined, NEEDS_CONSENT],
 ])(
-  'a staging cluster that %s says so, and delays production only until its deadline',
+  'a staging cluster that %s says so, and delays a production wave that may test only until its deadline',
   async (...[, error, disturb, traits]) => {
     await start(traits);
+    model.canaryWave = 0;
     disturb();
     edit();
     await pass(28);

@@ -168,16 +168,14 @@ test('status and the condition name a waiting cluster that is unaudited', () =>
     },
   ));
 
-test('a policy without a staging cluster is told to remove the annotation', () =>
+test('a policy without a staging cluster is told to name its own wave', () =>
   Site.start({}, async (s) => {
     s.model.edit('q', { rules: 'team' });
     s.set({ policy: 'q' }, 'prod-2');
     await s.pass(60);
     const status = unwrap(await printStatus(s.model));
     for (const text of [status, readMessage(s, 'prod-2')])
-      expect(text).toMatch(
-        /canary-wave\. If the policy is not meant to have a staging cluster, remove that annotation/,
-      );
+      expect(text).toMatch(/auditpolicy\.dev\/canary-wave\b.* to "0"/);
     expect(status).toContain('Give the same rules to stage/staging only if it is meant to test this policy');
   }));
 
@@ -191,7 +189,5 @@ test('the offer of change-now says that it skips the window and the consent', ()
 test('the alert has the same advice', () => {
   const alerts = readFileSync('charts/audit-policy-operator/files/alerts.yaml', 'utf8');
   const alert = alerts.split('- alert: ').find((each) => each.startsWith('AuditPolicyCanaryBlocked'));
-  expect(alert).toMatch(
-    /revision may be the cause, so revert.*do not force.*remove its annotation.*unaudited/,
-  );
+  expect(alert).toMatch(/revision may be the cause, so revert.*do not force.*set its annotation.*unaudited/);
 });

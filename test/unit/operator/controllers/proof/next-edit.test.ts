@@ -4,7 +4,7 @@ import { diffInputs } from '../../../../../src/cli/commands/diff/fleet.ts';
 import { getApiVersion } from '../../../../../src/framework/kube/resources.ts';
 import { DEFAULT_SETTINGS } from '../../../../../src/operator/plan/defaults.ts';
 import { connect } from '../../../../model/status.ts';
-import { Site, STAGING } from './site.ts';
+import { Site } from './site.ts';
 
 const build = (kind: Resource, namespace: string, name: string, annotations: object, spec: object) => ({
   apiVersion: getApiVersion(kind),
@@ -61,26 +61,4 @@ test.each<[string, boolean, object[]]>([
     const stalls = warnings.filter((warning) => warning.includes('would stall'));
     expect(stalls.map((warning) => STALL.test(warning))).toEqual(isWarned ? [true] : []);
   }),
-);
-
-test.each([
-  ['kubeadm', true],
-  ['k0s', false],
-] as const)(
-  'a move to a policy without a canary wave, with %s staging, suggests the annotation: %s',
-  (kind, isSuggested) =>
-    Site.start({ fleet: { staging: { ...STAGING, kind }, prod: {} } }, async (s) => {
-      const unguarded = { ...policy('prod', 'q'), metadata: { namespace: 'prod', name: 'q' } };
-      const text = [unguarded, cluster('prod', 'prod', '0', 'q')]
-        .map((each) => JSON.stringify(each))
-        .join('\n---\n');
-      const { warnings = [] } = await diffInputs(
-        connect(s.model),
-        [{ name: 'audit', text, isNamed: true }],
-        { names: [], assumeKubernetesVersion: DEFAULT_SETTINGS.assumedVersion },
-        { err: () => undefined },
-      );
-      const moves = warnings.filter((warning) => warning.includes('unlike "p"'));
-      expect(moves.map((warning) => warning.includes('auditpolicy.dev/canary-wave'))).toEqual([isSuggested]);
-    }),
 );

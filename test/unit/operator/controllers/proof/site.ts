@@ -24,6 +24,8 @@ export interface Story {
   rules?: string;
   fault?: Fault;
   soak?: string;
+  /** True if no policy names its canary wave. */
+  isBare?: boolean;
   before?: Step;
   after?: Step;
   /** The prefix of the clusters whose update the story is about. The default is `prod`. */
@@ -32,7 +34,7 @@ export interface Story {
 
 const buildSpec = (rules: string) => ({ policy: { rules: [{ level: 'Metadata', users: [rules] }] } });
 
-/** A fleet whose namespaces each have a copy of policy `p`, with the canary wave -1. */
+/** A fleet whose namespaces each have a copy of policy `p`, which names the canary wave -1 unless the story is bare. */
 export class Site {
   readonly model: RolloutModel;
   /** The revision of the last edit, and what has happened since. */
@@ -51,7 +53,7 @@ export class Site {
     this.model = new RolloutModel(() => 0.5, story.settings ?? {}, [...namespaces]);
     this.model.hasConditionTimestamps = true;
     this.model.hasKcm = members.some(({ hasKcm }) => hasKcm);
-    this.model.canaryWave = -1;
+    this.model.canaryWave = story.isBare ? undefined : -1;
     this.model.onValues = ({ name, values }) => values === this.hash && this.updated.push(name);
     this.#alerts = new Alerts(this.model);
   }

@@ -1,14 +1,9 @@
-// The chart value, the forecast, the check and the printed way out, on a real API server. The steps build on each other.
+// The forecast and the check, on a real API server. The steps build on each other.
 import { parseOutput, runOn } from '../../support/cli.ts';
 import { deploymentManifest, METADATA_RULES, policyManifest, REQUEST_RULES } from '../../support/fleet.ts';
-import {
-  INJECTION_VALUES,
-  startInjectionServer,
-  type InjectionServer,
-} from '../../support/injection-server.ts';
-import { auditPolicies, clusterDeployments, namespaces } from '../../support/kinds.ts';
+import { startInjectionServer, type InjectionServer } from '../../support/injection-server.ts';
+import { clusterDeployments, namespaces } from '../../support/kinds.ts';
 import { KubeadmFleet } from '../../support/kubeadm-fleet.ts';
-import { runPrintedCommand } from '../../support/printed-command.ts';
 
 const STAGING = deploymentManifest('staging', { auditPolicy: 'p' }, { 'auditpolicy.dev/wave': '-1' });
 const EDIT = policyManifest('p', REQUEST_RULES);
@@ -26,7 +21,7 @@ async function listWarnings(): Promise<string[]> {
 
 beforeAll(async () => {
   server = await startInjectionServer();
-  fleet = await KubeadmFleet.start(server, 'fleet', { waitForFirstWave: true });
+  fleet = await KubeadmFleet.start(server, 'fleet');
   await fleet.scenario.fleet.createPolicy('p', METADATA_RULES);
   await fleet.createLabelled('prod');
   await fleet.scenario.fleet.createDeployment('prod', { auditPolicy: 'p' });
@@ -56,24 +51,10 @@ test('diff and check warn if the policy of an earlier wave is missing in another
   await server.admin.delete(clusterDeployments('stage', 'staging'));
 });
 
-test('without the value, diff says first that production would go first, and check names the annotation', async () => {
+test('diff says first that production would stall, and check names the annotation', async () => {
   expect(await diff(STAGING)).toMatch(
-    /^Warning: fleet\/prod would get revision \w+ untested, .* fleet\/staging \(HelmReleaseNotFound\)/,
+    /^Warning: fleet\/prod would not get revision \w+, .* fleet\/staging \(HelmReleaseNotFound\)/,
   );
   await server.admin.create(clusterDeployments('fleet'), STAGING);
   expect(await listWarnings()).toEqual([expect.stringContaining('auditpolicy.dev/canary-wave')]);
-});
-
-test('with the value, diff says first that production would be blocked', async () => {
-  await server.release.upgrade({ ...INJECTION_VALUES, 'manager.waitForFirstWave': true });
-  expect(await diff()).toMatch(/^Warning: fleet\/prod would not get revision/);
-});
-
-test('production waits until a user runs the printed pause command', async () => {
-  await server.admin.mergePatch(auditPolicies('fleet', 'p'), EDIT);
-  await fleet.scenario.waitFor('prod', 'False', 'ChangeQueued', 'first wave can take it');
-  const { out } = await fleet.run('status');
-  expect(out).toMatch(/staging \(HelmReleaseNotFound\).*paused=true.*change-now/s);
-  await runPrintedCommand(out, 'paused=true', server.server.kubeconfig);
-  await fleet.scenario.waitFor('prod', 'Unknown', 'RollingOut');
 });

@@ -22,7 +22,6 @@ export interface Story {
 
 export interface SiteOptions {
   namespace?: string;
-  waitForFirstWave?: boolean;
 }
 
 /** `staging` is in wave -1, and `prod-1` and `prod-2` are in wave 0 of the namespace `prod`. All times are minutes since the last edit. */
@@ -36,17 +35,14 @@ export class Site {
   readonly #soak: string;
   #editedAt = 0;
 
-  private constructor(
-    { others, soak = '1d', staging = {} }: Story,
-    { namespace = 'stage', waitForFirstWave = true }: SiteOptions,
-  ) {
+  private constructor({ others, soak = '1d', staging = {} }: Story, { namespace = 'stage' }: SiteOptions) {
     const fleet = {
       'prod-1': { namespace: 'prod' },
       'prod-2': { namespace: 'prod' },
       staging: { ...staging, namespace, wave: -1 },
       ...others,
     };
-    this.play = new Simulation({ fleet, minutes: 0, waitForFirstWave }, {});
+    this.play = new Simulation({ fleet, minutes: 0 }, {});
     this.namespace = namespace;
     this.#soak = soak;
     this.#alerts = new Alerts(this.model);
