@@ -92,9 +92,8 @@ async function recover(play: Simulation): Promise<void> {
       for (const cluster of play.clusters.filter(({ quorumLosses }) => quorumLosses.length > 0))
         cluster.isApiServerDown = false;
     if (steps % 5 === 0) for (const cluster of play.clusters) followAdvice(model, cluster);
-    // With a canary wave, each kind of each policy can need a forced cluster.
-    if (steps % (model.canaryWave === undefined ? 100 : 50) === 0)
-      chooseCanary(model, invariants, play.clusters.filter(needsUser));
+    // Each kind of each policy can need a forced cluster.
+    if (steps % 50 === 0) chooseCanary(model, invariants, play.clusters.filter(needsUser));
   }
   for (const cluster of play.clusters.filter(isMissing))
     if (model.getDesiredHash(cluster.name) !== NONE || !invariants.hasLostRecord(cluster))

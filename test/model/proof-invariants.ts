@@ -5,8 +5,8 @@ import { getSoakMinutes, getWave, isUnproven } from './observations.ts';
 
 /** One revision on one cluster. */
 interface Test {
-  /** Whether the cluster was in the canary wave, or a user forced it. Any other update only repeats a proof. */
-  mayProve: boolean;
+  /** The earliest wave in which the cluster has had the revision. An update that a user has forced counts for every wave. */
+  wave: number;
   /** When all nodes had the revision, and the shortest soak time that the cluster's policy has had since the write. */
   sinceMs?: number;
   soakMinutes: number;
@@ -33,34 +33,40 @@ export class ProofInvariants {
     before: string,
     { isForced, isOrdinary }: { isForced: boolean; isOrdinary: boolean },
   ): void {
-    const { canaryWave, clock } = this.#model;
-    if (canaryWave === undefined) return;
     this.#measure();
-    const { consumesPolicy, name, origin, values: hash } = cluster;
+    const { consumesPolicy, name, values: hash } = cluster;
     const own = this.#tests.get(cluster) ?? new Map<string, Test>();
     const last = own.get(hash);
-    const mayProve = isForced || getWave(this.#model, cluster) <= canaryWave;
-    this.#tests.set(
-      cluster,
-      own.set(hash, { soakMinutes: Infinity, ...last, mayProve: mayProve || last?.mayProve === true }),
-    );
+    const wave = Math.min(isForced ? -Infinity : getWave(this.#model, cluster), last?.wave ?? Infinity);
+    this.#tests.set(cluster, own.set(hash, { soakMinutes: Infinity, ...last, wave }));
     const isReturn = last !== undefined && (before === NONE || last.sinceMs !== undefined);
-    if (mayProve || isReturn || !isOrdinary || !consumesPolicy || hash === NONE) return;
+    if (isReturn || !isOrdinary || !consumesPolicy || hash === NONE) return;
+    const canaryWave = findCanaryWave(this.#model, hash, before);
+    if (wave > canaryWave && !this.#hasProof(cluster, before, canaryWave))
+      this.#report('a healthy cluster gets a revision that the canary wave has not passed', name);
+  }
 
+  #hasProof(cluster: SimulatedCluster, before: string, canaryWave: number): boolean {
+    const model = this.#model;
+    const hash = cluster.values;
+    const isSameKind = (other: SimulatedCluster) => getKind(other) === getKind(cluster);
+    const needsSameKind =
+      model.canaryWave !== undefined ||
+      listFollowers(model, hash, before).some(
+        (each) => isSameKind(each) && getWave(model, each) <= canaryWave,
+      );
     const finished = [...this.#tests]
-      .flatMap(([other, tests]) => (getKind(other) === getKind(cluster) ? (tests.get(hash) ?? []) : []))
+      .flatMap(([other, tests]) => (!needsSameKind || isSameKind(other) ? (tests.get(hash) ?? []) : []))
       .filter(({ sinceMs }) => sinceMs !== undefined);
     // A new cluster would otherwise stay unaudited, so it takes a revision that has finished anywhere.
-    if (before === NONE && origin !== 'old' && finished.length > 0) return;
+    if (before === NONE && cluster.origin !== 'old' && finished.length > 0) return true;
     const hasSoaked = ({ sinceMs = 0, soakMinutes }: Test) =>
-      (clock.now() - sinceMs) / 60_000 + SLACK_MINUTES >= soakMinutes;
-    if (!finished.some((test) => test.mayProve && (test.soakMinutes === 0 || hasSoaked(test))))
-      this.#report('a healthy cluster gets a revision that the canary wave has not passed', name);
+      soakMinutes === 0 || (model.clock.now() - sinceMs) / 60_000 + SLACK_MINUTES >= soakMinutes;
+    return finished.some((test) => test.wave <= canaryWave && hasSoaked(test));
   }
 
   check(): void {
     const model = this.#model;
-    if (model.canaryWave === undefined) return;
     this.#measure();
     const held = [...model.clusters.values()].find(
       (each) => isUnproven(model, each) && !model.isOutOfReach(each),
@@ -75,6 +81,7 @@ export class ProofInvariants {
     for (const cluster of model.clusters.values())
       for (const [hash, test] of this.#tests.get(cluster) ?? []) {
         const { consumesPolicy, isObservable, mountedHash, ran } = cluster;
+        if (model.deployments.has(cluster.name)) test.wave = Math.min(test.wave, getWave(model, cluster));
         test.soakMinutes = Math.min(test.soakMinutes, getSoakMinutes(model, cluster) || 0);
         if (!ran.has(hash) && (isObservable || !consumesPolicy || mountedHash !== hash)) continue;
         test.sinceMs = Math.min(test.sinceMs ?? Infinity, model.clock.now());
@@ -87,8 +94,30 @@ export class ProofInvariants {
 export function isUntestedForKind(model: RolloutModel, cluster: SimulatedCluster, hash: string): boolean {
   const hasRevision = (each: SimulatedCluster) => each.values === hash || each.ran.has(hash);
   return (
-    getWave(model, cluster) > (model.canaryWave ?? Infinity) &&
+    getWave(model, cluster) > findCanaryWave(model, hash, cluster.values) &&
     ![...model.clusters.values()].some((each) => getKind(each) === getKind(cluster) && hasRevision(each))
+  );
+}
+
+/** Reports whether a cluster tests edits for later waves. */
+export function isInCanaryWave(model: RolloutModel, cluster: SimulatedCluster): boolean {
+  return (
+    getWave(model, cluster) <=
+    (model.canaryWave ?? model.stagingWave ?? findCanaryWave(model, cluster.values, NONE))
+  );
+}
+
+/** Unless the history names it, the canary wave is the earliest one that desires the new revision, or runs the previous one. */
+function findCanaryWave(model: RolloutModel, hash: string, before: string): number {
+  const waves = listFollowers(model, hash, before).map((each) => getWave(model, each));
+  return model.canaryWave ?? model.stagingWave ?? Math.min(...waves);
+}
+
+function listFollowers(model: RolloutModel, hash: string, before: string): SimulatedCluster[] {
+  const follows = ({ name, values }: SimulatedCluster) =>
+    model.getDesiredHash(name) === hash || (before !== NONE && values === before);
+  return [...model.clusters.values()].filter(
+    (each) => each.consumesPolicy && each.ran.size > 0 && model.deployments.has(each.name) && follows(each),
   );
 }
 

@@ -11,6 +11,7 @@ import {
   isVisible,
   listPeers,
 } from './observations.ts';
+import { isInCanaryWave } from './proof-invariants.ts';
 import { isUntestedForKind } from './proof-invariants.ts';
 import type { WaitInvariants } from './wait-invariants.ts';
 
@@ -138,7 +139,7 @@ export class WaveInvariants {
   /** In the canary wave, a rebuilt cluster keeps the soak times of its predecessor. */
   #getSoakedMinutes(cluster: SimulatedCluster, hash: string): number {
     const { predecessor } = cluster;
-    const inherits = predecessor && getWave(this.#model, cluster) <= (this.#model.canaryWave ?? -Infinity);
+    const inherits = predecessor && isInCanaryWave(this.#model, cluster);
     const own = this.#soakedMinutes.get(cluster)?.get(hash) ?? 0;
     return Math.max(own, inherits ? this.#getSoakedMinutes(predecessor, hash) : 0);
   }
