@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { Command, Option } from 'commander';
-import { CANARY_WAVE_BLOCK } from '../support/canary-wave.ts';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { prepareManagementCluster } from '../cluster-api/management-cluster.ts';
 import { startManagers } from '../cluster-api/manager.ts';
@@ -52,7 +51,6 @@ async function startProviders(api: Api, controlPlane: ControlPlane): Promise<() 
 async function installOperator(management: Management): Promise<void> {
   management.repository.copyFromProject('examples/gitops');
   management.repository.edit('clusters/kustomization.yaml', '  - edge-1.yaml\n', '');
-  management.repository.edit('policies/baseline.yaml', CANARY_WAVE_BLOCK, '');
   await management.bootstrap(['clusterClass: {enabled: true}', 'injection: {enabled: true}'], '150s');
   await management.push('audit-rollout');
 }

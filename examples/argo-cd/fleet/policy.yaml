@@ -2,7 +2,7 @@ apiVersion: k0rdent.mirantis.com/v1beta1
 kind: ClusterAuditPolicy
 metadata:
   name: baseline
-  annotations: {argocd.argoproj.io/sync-wave: '-1', auditpolicy.dev/canary-wave: '-1'}
+  annotations: {argocd.argoproj.io/sync-wave: '-1'}
 spec:
   policy: # Change: "kubectl audit-policy generate baseline" prints a complete policy.
     omitStages: [RequestReceived]

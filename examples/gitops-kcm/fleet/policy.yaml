@@ -3,8 +3,6 @@ kind: ClusterAuditPolicy
 metadata:
   name: baseline-v1 # Use a new name for each change of the rules: KCM's policies are immutable.
   namespace: fleet
-  annotations:
-    auditpolicy.dev/canary-wave: '-1' # Later waves wait until the rules have passed in this wave.
   labels:
     k0rdent.mirantis.com/component: kcm # Includes the policy in KCM's ManagementBackup.
 spec:

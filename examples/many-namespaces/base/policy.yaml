@@ -2,7 +2,7 @@ apiVersion: k0rdent.mirantis.com/v1beta1
 kind: ClusterAuditPolicy
 metadata:
   name: baseline
-  annotations: {auditpolicy.dev/canary-wave: '-1', auditpolicy.dev/soak: 30m}
+  annotations: {auditpolicy.dev/soak: 30m}
 spec:
   policy: # Change: "kubectl audit-policy generate baseline" prints a complete policy.
     omitStages: [RequestReceived]

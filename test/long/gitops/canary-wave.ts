@@ -17,7 +17,7 @@ const PRODUCTION = ['edge-1', 'edge-2'];
 /** Longer than the roll deadline, and than the minute in which the rest of a commit can arrive. */
 const PAST_DEADLINES_MS = 70_000;
 
-/** The example's canary wave keeps a bad edit from production while staging is paused, reverted or deleted. */
+/** The example's waves keep a bad edit from production while staging is paused, reverted or deleted. */
 export async function runCanaryWave(m: Management): Promise<void> {
   const { repository } = m;
   await install(m);

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { CANARY_WAVE_BLOCK } from '../../support/canary-wave.ts';
 import type { ControlPlane } from '../../control-plane/start.ts';
 import { NAMESPACE, readEnv, RELEASE } from '../../support/chart.ts';
 import { deploymentManifest, releaseManifest } from '../../support/fleet.ts';
@@ -80,7 +79,6 @@ export async function runInjection(m: Management, { dir }: ControlPlane): Promis
 function writeRepository(m: Management): void {
   const { repository } = m;
   repository.copyFromProject('examples/gitops');
-  repository.edit('policies/baseline.yaml', CANARY_WAVE_BLOCK, '');
   repository.edit(
     'clusters/kustomization.yaml',
     /resources:.*/s,

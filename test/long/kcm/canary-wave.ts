@@ -12,8 +12,7 @@ const PAST_DEADLINE_MS = 35_000;
 /** Keeps a bad edit from production while staging is paused, reverted or deleted. The fleet starts with the policy `v3`. */
 export async function awaitProof(w: World): Promise<void> {
   const { api, fleet, history, planes } = w;
-  const createPolicy = (name: string, user = name) =>
-    fleet.createPolicy(name, user, 'fleet', { 'auditpolicy.dev/canary-wave': '-1' });
+  const createPolicy = (name: string, user = name) => fleet.createPolicy(name, user);
   const stage = (name: string, annotation: string, others = {}) =>
     fleet.apply(name, { annotation, otherAnnotations: { 'auditpolicy.dev/wave': '-1', ...others } });
   const expectStall = async () => {

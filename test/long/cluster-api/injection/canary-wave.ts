@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { FATAL } from '../../../cluster-api/kubeadm.ts';
 import { policyManifest } from '../../../support/fleet.ts';
 import { formatDocuments } from '../../machines/manifests.ts';
-import { POLICY } from '../fleet.ts';
 import { until } from '../until.ts';
 import type { Platform } from '../without-flux/platform.ts';
 import { waitForCondition, waitForRollout } from '../without-flux/steps.ts';
@@ -18,7 +17,6 @@ const buildRules = (user: string) => [{ level: 'Metadata', users: [user] }, { le
 /** The canary wave keeps a bad edit from production while staging is paused, reverted or deleted. A good edit then goes in order. */
 export async function testCanaryWave(p: Platform): Promise<void> {
   await startInjectedFleet(p, INJECTION);
-  await p.run(`kubectl annotate clusterauditpolicy ${POLICY} auditpolicy.dev/canary-wave=-1`);
   const [configs, boots] = [await readConfigs(p), p.listBoots().length];
   const expectStall = async (cause: RegExp) => {
     for (const name of PRODUCTION) await waitForCondition(p, name, 'ChangeQueued');

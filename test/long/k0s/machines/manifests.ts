@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CANARY_WAVE_BLOCK } from '../../../support/canary-wave.ts';
 import { buildReference } from '../../../cluster-api/kinds.ts';
 import { REPO_ROOT } from '../../../control-plane/paths.ts';
 import { deploymentManifest } from '../../../support/fleet.ts';
@@ -37,7 +36,6 @@ export function buildCluster(version: string, replicas: number): string {
 /** Returns a revision of the example's policy that ignores this user. */
 export function buildPolicy(namespace: string, user: string): string {
   return readFileSync(join(REPO_ROOT, 'examples/gitops/policies/baseline.yaml'), 'utf8')
-    .replace(CANARY_WAVE_BLOCK, '')
     .replace('namespace: fleet', `namespace: ${namespace}`)
     .replace('    rules:\n', `$&      - { level: None, users: [${namespace}, ${user}] }\n`);
 }
