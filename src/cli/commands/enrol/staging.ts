@@ -5,7 +5,7 @@ import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
 import { findKind } from '../../../operator/plan/facts/kind.ts';
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { NO_POLICY } from '../../../operator/plan/objects/changes.ts';
-import type { CanaryWave } from '../../../operator/plan/order/canary-wave.ts';
+import type { CanaryWave } from '../../../operator/plan/types.ts';
 import { toFleetMember } from '../../../operator/plan/order/member.ts';
 import { findTesters, type Mismatch } from '../../../operator/plan/order/testers.ts';
 import { formatKind } from '../../fleet/canary-wave.ts';

@@ -3,10 +3,9 @@ import {
   getReferenceField,
   type ClusterDeployment,
 } from '../../../operator/plan/objects/cluster-deployment.ts';
-import type { PlanSettings } from '../../../operator/plan/types.ts';
+import type { CanaryWave, PlanSettings } from '../../../operator/plan/types.ts';
 import type { ClusterFacts } from '../../../operator/plan/facts/facts.ts';
 import { INVALID_CANARY_WAVE } from '../../../operator/plan/objects/audit-policy.ts';
-import type { CanaryWave } from '../../../operator/plan/order/canary-wave.ts';
 import { toFleetMember } from '../../../operator/plan/order/member.ts';
 import { findTesters, toTestRole, type TestRole } from '../../../operator/plan/order/testers.ts';
 import { formatKind } from '../canary-wave.ts';

@@ -11,15 +11,8 @@
 import type { ClusterFacts } from '../facts/facts.ts';
 import { NO_POLICY, wasLostAfterRollout } from '../objects/changes.ts';
 import type { TestedIn } from '../objects/config-map.ts';
+import type { CanaryWave } from '../types.ts';
 import { MaxByGroup } from './max-by-group.ts';
-
-export interface CanaryWave {
-  wave: number;
-  /** True if the wave has never had a cluster of this kind, so that any kind gives proof. An annotation always requires the same kind. */
-  acceptsAnyKind: boolean;
-  /** True if the result is worth storing. It is not while the wave has yet to finish a revision, because its charts may ignore the policy. */
-  isConfirmed: boolean;
-}
 
 /** The parts of a cluster's state from which canary waves are derived. */
 export interface Follower {
@@ -102,13 +95,6 @@ function recallCanaryWave(own: Follower, followers: readonly Followers[]): Canar
     wave: Math.min(...followers.flatMap((each) => each.listStoredWaves(own))),
   };
   return wave < own.wave ? { wave, acceptsAnyKind, isConfirmed: false } : undefined;
-}
-
-/** Returns the stored canary wave, unless the cluster has since moved to another wave, or has received another policy. */
-export function readTestedIn({ configMap, deployment }: ClusterFacts): TestedIn | undefined {
-  const stored = configMap?.testedIn;
-  const isSamePolicy = [configMap?.policy, deployment.auditPolicy].includes(stored?.policy);
-  return stored?.ownWave === deployment.wave && isSamePolicy ? stored : undefined;
 }
 
 /** Reports whether the cluster's chart or class has never used the policy. A cluster that has lost its policy can be repaired instead. */

@@ -1,6 +1,6 @@
 import { INVALID_CANARY_WAVE } from '../objects/audit-policy.ts';
 import { formatTestedIn, type TestedIn } from '../objects/config-map.ts';
-import { readTestedIn } from '../order/canary-wave.ts';
+import { readTestedIn } from '../facts/tested-in.ts';
 import { isWritable } from '../order/standing.ts';
 import type { Assessment } from '../progress/assess.ts';
 import type { RecordUpdate } from '../types.ts';
