@@ -1,12 +1,11 @@
 import { ANNOTATION_CANARY_WAVE } from '../../../api/names.ts';
 import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
 import { INVALID_CANARY_WAVE } from '../../../operator/plan/objects/audit-policy.ts';
-import type { CanaryWave } from '../../../operator/plan/order/canary-wave.ts';
 import type { FleetMember } from '../../../operator/plan/order/member.ts';
 import { findCanaryWaveInFleet, findNeededProof } from '../../../operator/plan/order/proof-wait.ts';
 import { isHeldBack } from '../../../operator/plan/order/standing.ts';
 import { findTesters, toTestRole, type TestRole } from '../../../operator/plan/order/testers.ts';
-import type { Observed } from '../../../operator/plan/types.ts';
+import type { CanaryWave, Observed } from '../../../operator/plan/types.ts';
 import { formatKind } from '../canary-wave.ts';
 import type { FleetForecast } from './fleet-state.ts';
 import type { ProofForecast } from './forecast.ts';
@@ -50,10 +49,10 @@ export function forecastProof(
     const { testers } = findTesters(starting, own, canaryWave);
     const isInvalid = canaryWave === INVALID_CANARY_WAVE;
     const isDue = current === 'testing' || testers.length > 0;
-    // The end of a hold may also release the canary wave.
-    const isOpen = forecast.isPartial || group.every((each) => isHeldBack(deriveFacts(each.observed)));
-    const missing = isOpen && !isInvalid ? 'unknown' : 'stalls';
+    const missing = forecast.isPartial && !isInvalid ? 'unknown' : 'stalls';
     const state = current === 'passed' ? current : isDue ? 'awaitsTest' : missing;
+    // The end of a hold may also release the canary wave.
+    if (state === 'stalls' && group.every((each) => isHeldBack(deriveFacts(each.observed)))) continue;
     for (const each of group)
       proofs.set(each.member.key, { state, canaryWave: isInvalid ? null : canaryWave });
     if (state !== 'stalls') continue;
@@ -84,8 +83,12 @@ function describeStall(
 ): string {
   if (canaryWave === INVALID_CANARY_WAVE)
     return `annotation ${ANNOTATION_CANARY_WAVE} of the policy is invalid. Correct it.`;
+  const override =
+    observed.policy?.canaryWave === undefined
+      ? ` If the policy is not meant to have a staging cluster, set its annotation ${ANNOTATION_CANARY_WAVE} to "${observed.deployment.wave}".`
+      : '';
   const earlier = listUpToWave(canaryWave, observed, forecast);
   return earlier.length === 0
     ? `no cluster${forecast.settings.rolloutScope === 'fleet' ? '' : ' of that namespace'} is in wave ${canaryWave} or lower. Move a cluster of this kind (${formatKind(kind)}) there, or set annotation ${ANNOTATION_CANARY_WAVE} to a wave that may test it.`
-    : `wave ${canaryWave} cannot test it: ${describeClosest(earlier, observed, forecast.settings, acceptsAnyKind)}. That wave needs a working cluster${acceptsAnyKind ? '' : ` of the same kind (${formatKind(kind)})`} with the same rules.`;
+    : `wave ${canaryWave} cannot test it: ${describeClosest(earlier, observed, forecast.settings, acceptsAnyKind)}. That wave needs a working cluster${acceptsAnyKind ? '' : ` of the same kind (${formatKind(kind)})`} with the same rules.${override}`;
 }

@@ -80,9 +80,9 @@ function explainGroup(
   // The value is invalid or not stored, or the user may read only the reports. The operator's message has the steps.
   if (typeof canaryWave !== 'number')
     return { why: [`${untested}.`], next: listNotes(held, layout), last: [], testers: [] };
-  const roles = fleet.flatMap((each) =>
-    each.state === 'NoClusterDeployment' ? [] : placeInScope(each, layout),
-  );
+  const roles = fleet
+    .filter(({ state }) => state !== 'NoClusterDeployment')
+    .map((each) => placeInScope(omitLostKind(each), layout));
   const { cause, closest, testers } = findTesters(roles, placeInScope(first, layout), canaryWave);
   const byProblem = Map.groupBy(closest, (each) =>
     cause ? describeMismatch(cause, each) : describeTester(each),
@@ -120,6 +120,13 @@ function explainGroup(
     ],
     last: suggestForce(first, layout),
   };
+}
+
+/** Nothing shows the kind of a cluster whose Cluster has gone. */
+function omitLostKind(cluster: ClusterState): ClusterState {
+  return cluster.state === 'ClusterDeleting' && cluster.kind === ''
+    ? { ...cluster, kind: undefined }
+    : cluster;
 }
 
 function explainSuspects(
