@@ -125,7 +125,7 @@ Wave -1: 2 clusters, then a soak time of 30 min
   staging-1  ${V1}  3      in its turn
   staging-2  ${V1}  3      in its turn
 Wave 0: 1 cluster
-  prod       ${V1}  3      in its window (next: ${formatTime(OPENS_AT_MS)})
+  prod       ${V1}  3      after the test in wave -1, in its window (next: ${formatTime(OPENS_AT_MS)})
 `);
   expect(out).not.toMatch(/.{101}/);
 });

@@ -99,8 +99,10 @@ describe('after an abandoned test', () => {
       }),
   );
 
-  test('a namespace that has reverted too can use the same rules later', () =>
+  test('a namespace that has reverted too, and may test, can use the same rules later', () =>
     play(async (s) => {
+      s.model.canaryWave = 2;
+      s.model.edit('p', {});
       undo(s, 'other');
       await s.pass(5);
       await restart(s);
@@ -109,9 +111,10 @@ describe('after an abandoned test', () => {
       expect(readState(s)).toEqual(['B', 'Succeeded']);
     }));
 
-  test('a namespace that was not waiting can use the same rules, while production still waits', () =>
+  test('a namespace that was not waiting, and may test, can use the same rules, while production still waits', () =>
     play(
       async (s) => {
+        s.model.canaryWave = 2;
         s.model.edit('q', { rules: 'B', soak: '1h' });
         s.model.editDeployment('team', { policy: 'q' });
         await s.passUntil(() => s.hasArrived('team'));
@@ -152,10 +155,11 @@ describe('after an abandoned test', () => {
     ));
 });
 
-test('a test that has passed still counts after its cluster is deleted', () =>
+test('a test that has passed is not abandoned when its cluster is deleted', () =>
   Scenario.play(
     { ...FLEET, prod: { ...PRODUCTION.prod, window: '03:00-04:00' }, peer: { wave: 3 } },
     async (s) => {
+      s.model.canaryWave = 2;
       await startSoak(s);
       await s.pass(60);
       s.model.remove(s.cluster('staging'));

@@ -26,16 +26,19 @@ describe('a window only delays', () => {
   test.each([
     [25, 'A'],
     [35, 'B'],
-  ])('after staging was suspended for %i minutes, production has revision %s', (minutes, revision) =>
-    Scenario.play({ staging: { window: TONIGHT }, prod }, async (s) => {
-      s.edit('B');
-      await s.pass(HOUR);
-      s.cluster('staging').isSuspended = true;
-      await s.pass(minutes);
-      s.cluster('staging').isSuspended = false;
-      await s.pass(10);
-      expect(s.written('prod')).toBe(revision);
-    }),
+  ])(
+    'after staging was suspended for %i minutes, a production wave that may test has revision %s',
+    (minutes, revision) =>
+      Scenario.play({ staging: { window: TONIGHT }, prod }, async (s) => {
+        s.model.canaryWave = 1;
+        s.edit('B');
+        await s.pass(HOUR);
+        s.cluster('staging').isSuspended = true;
+        await s.pass(minutes);
+        s.cluster('staging').isSuspended = false;
+        await s.pass(10);
+        expect(s.written('prod')).toBe(revision);
+      }),
   );
 
   test.each(['needs consent', 'cannot be written'])(
@@ -47,6 +50,7 @@ describe('a window only delays', () => {
       } as const;
       return Scenario.play({ lab, prod: { ...prod, window: TONIGHT } }, async (s) => {
         if (!lab.traits.hasTwoNodes) s.model.unwritable.add('lab');
+        s.model.canaryWave = 1;
         s.edit('B');
         await s.passUntil(() => s.hasArrived('prod'), 3.5 * HOUR);
         s.edit('C');
@@ -157,6 +161,7 @@ test('production waits while all of staging is down, and follows when one cluste
 describe('a typo', () => {
   test("in another team's soak time delays a cluster only until the deadline", () =>
     Scenario.play({ lab: { namespace: 'other' }, prod }, async (s) => {
+      s.model.canaryWave = 1;
       s.edit('B');
       patchObject(s, '/other/clusterauditpolicies/p', {
         metadata: { annotations: { 'auditpolicy.dev/soak': 'one day' } },
@@ -172,6 +177,7 @@ describe('a typo', () => {
     Scenario.play(
       { lab: { window: 'weekends' }, prod, foreign: { namespace: 'other', wave: 2 } },
       async (s) => {
+        s.model.canaryWave = 2;
         s.edit('B');
         await s.pass(25);
         expect(s.written('foreign')).toBe('A');
