@@ -41,8 +41,8 @@ async function setUpSecondWave(w: World, policy: Record<string, string> = {}): P
 const settleFirst = (w: World) => w.s.flux.settle(w.namespace, `${w.id}-partner`);
 
 /** Like `setUpSecondWave`, but the nodes of the first wave are also observable through Cluster API. */
-async function setUpObservedFirstWave(w: World): Promise<World> {
-  const first = await setUpTwoWaves(w);
+async function setUpObservedFirstWave(w: World, policy: Record<string, string> = {}): Promise<World> {
+  const first = await setUpTwoWaves(w, policy);
   await first.makeObservable();
   await w.editPolicy();
   await first.waitForDesiredHash();
@@ -61,6 +61,13 @@ async function deleteFirst(w: World): Promise<void> {
 
 async function setUpHalted(w: World): Promise<void> {
   await setUpObservedFirstWave(w);
+  await breakFirst(w);
+  await w.waitForCondition('False', 'ChangeHalted');
+}
+
+/** The first wave no longer has the kind of the row's cluster, so that cluster would also wait for proof. */
+async function setUpHaltOnly(w: World): Promise<void> {
+  await setUpObservedFirstWave(w, { 'auditpolicy.dev/canary-wave': '1' });
   await breakFirst(w);
   await w.waitForCondition('False', 'ChangeHalted');
 }
@@ -187,7 +194,7 @@ export const waveRows = defineRows({ group }, [
   {
     id: 'halt-ends',
     given: 'Someone repairs the broken cluster that caused the halt.',
-    arrange: setUpHalted,
+    arrange: setUpHaltOnly,
     act: (w) => w.planes.setRolledOut(`${w.id}-partner`, K0S, true),
     ...HALT_ENDED,
   },
@@ -196,7 +203,7 @@ export const waveRows = defineRows({ group }, [
     given:
       'During a halt, another cluster gets the revision through `auditpolicy.dev/change-now`, and all its nodes run it.',
     arrange: async (w) => {
-      await setUpHalted(w);
+      await setUpHaltOnly(w);
       const other = w.createPartner('other');
       await other.createRelease();
       await other.waitUntilSettled();
