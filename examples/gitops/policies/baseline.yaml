@@ -6,8 +6,6 @@ kind: ClusterAuditPolicy
 metadata:
   name: baseline
   namespace: fleet
-  annotations:
-    auditpolicy.dev/canary-wave: "-1"
 spec:
   policy:
     omitManagedFields: true

@@ -9,7 +9,7 @@ import { checkSetting, findIntendedKey, isUserKey, readSettings, type Setting } 
 
 const MAX_WARNINGS = 5;
 const WITHOUT_PROOF =
-  'so later waves can get an untested revision. Unless that is intended, add the annotation.';
+  'so the earliest wave with the same rules tests its edits. Unless that is intended, add the annotation.';
 
 export interface SettingsReview {
   denial?: string;
