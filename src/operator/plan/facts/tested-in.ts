@@ -7,3 +7,9 @@ export function readTestedIn({ configMap, deployment }: ClusterFacts): TestedIn 
   const isSamePolicy = [configMap?.policy, deployment.auditPolicy].includes(stored?.policy);
   return stored?.ownWave === deployment.wave && isSamePolicy ? stored : undefined;
 }
+
+/** Returns the canary wave that the cluster was in, if it has been moved to another wave since. */
+export function readLeftWave({ configMap, deployment }: ClusterFacts): number | undefined {
+  const { ownWave, wave } = configMap?.testedIn ?? {};
+  return wave === ownWave && wave !== deployment.wave ? wave : undefined;
+}

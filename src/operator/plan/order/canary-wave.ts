@@ -5,7 +5,7 @@
  * 2. The earliest wave that follows the same rules, if that wave is before the cluster's own. A cluster follows a revision that it desires
  *    or has had, so a paused or stale staging cluster counts.
  * 3. The canary wave that the cluster has stored, or else one that its wave has stored for the same policy. So a deleted staging cluster
- *    counts too.
+ *    counts too. The cluster forgets that wave if a user moves staging out of it between two rollouts.
  * 4. The cluster's own wave, if later waves follow the same rules.
  */
 import type { ClusterFacts } from '../facts/facts.ts';
@@ -28,6 +28,8 @@ export interface Follower {
   /** The policy's annotation `auditpolicy.dev/canary-wave`. */
   canaryWave?: number | undefined;
   testedIn?: TestedIn | undefined;
+  /** The canary wave out of which a user has moved the cluster. */
+  leftWave?: number | undefined;
   cannotTest?: boolean;
 }
 
@@ -36,10 +38,12 @@ export class Followers {
   readonly #waves = new MaxByGroup<string>();
   readonly #confirmed = new MaxByGroup<string>();
   readonly #stored = new MaxByGroup<string>();
+  readonly #left = new MaxByGroup<number>();
 
-  count({ cannotTest, finished, kind, testedIn, wave }: Follower, delta: 1 | -1): void {
+  count({ cannotTest, finished, kind, leftWave, testedIn, wave }: Follower, delta: 1 | -1): void {
     if (testedIn) this.#stored.change(`${wave} ${testedIn.policy}`, testedIn.wave, delta);
     if (cannotTest) return;
+    if (leftWave !== undefined) this.#left.change(leftWave, 0, delta);
     this.#waves.change(kind, wave, delta);
     if (finished.size > 0) this.#confirmed.change(kind, wave, delta);
   }
@@ -56,9 +60,13 @@ export class Followers {
     return this.#stored.values(`${wave} ${policyName}`);
   }
 
-  /** Returns a text that changes whenever the followers have a new canary wave to store. It is empty if they are all in one wave. */
+  listLeftWaves(): number[] {
+    return this.#left.groups();
+  }
+
+  /** Returns a text that changes whenever the followers have a new canary wave to store. It is empty in a fleet that never had waves. */
   identify(): string {
-    if (new Set(this.listWaves()).size < 2) return '';
+    if (new Set(this.listWaves()).size < 2) return this.listLeftWaves().join();
     const kinds = this.#confirmed.groups().sort();
     return JSON.stringify(kinds.map((kind) => [kind, Math.min(...this.#confirmed.values(kind))]));
   }
@@ -94,7 +102,12 @@ function recallCanaryWave(own: Follower, followers: readonly Followers[]): Canar
     acceptsAnyKind: true,
     wave: Math.min(...followers.flatMap((each) => each.listStoredWaves(own))),
   };
-  return wave < own.wave ? { wave, acceptsAnyKind, isConfirmed: false } : undefined;
+  if (wave >= own.wave) return undefined;
+  const isBetweenRollouts = own.desired === own.latestHash;
+  if (!isBetweenRollouts || !followers.some((each) => each.listLeftWaves().includes(wave)))
+    return { wave, acceptsAnyKind, isConfirmed: false };
+  // The moved cluster stores nothing, because its old record is what tells the others.
+  return { wave: own.wave, acceptsAnyKind: false, isConfirmed: own.leftWave === undefined };
 }
 
 /** Reports whether the cluster's chart or class has never used the policy. A cluster that has lost its policy can be repaired instead. */

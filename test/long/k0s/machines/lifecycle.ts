@@ -145,5 +145,8 @@ async function apply(site: AnySite, manifests: string): Promise<void> {
 }
 
 async function setReference({ management, namespace }: AnySite, auditPolicy: string | null): Promise<void> {
-  await management.api.mergePatch(clusterDeployments(namespace, 'edge-1'), { spec: { auditPolicy } });
+  await management.api.mergePatch(clusterDeployments(namespace, 'edge-1'), {
+    metadata: { annotations: { 'auditpolicy.dev/default': auditPolicy === null ? 'false' : null } },
+    spec: { auditPolicy },
+  });
 }

@@ -87,6 +87,11 @@ test.each<[string, Story]>([
     'only a staging cluster of another kind is left',
     { fleet: withStaging({}, { other: { ...STAGING, kind: 'k0s' } }), before: remove },
   ],
+  ['staging is paused, and loses its wave', { before: inOrder(pause, (s) => s.set({ wave: 0 }), 5) }],
+  [
+    'staging loses its wave during a rollout',
+    { before: setWindow(CLOSED, ['staging']), after: inOrder(5, (s) => s.set({ wave: 0 })) },
+  ],
   [
     'staging is in wave 0, and is deleted',
     { fleet: { staging: { namespace: 'stage' }, 'prod-1': { wave: 1 } }, before: remove },
@@ -102,6 +107,18 @@ test.each<[string, Story]>([
   ['nothing is wrong', {}],
   ['the fleet has one cluster', { fleet: { 'prod-1': {} } }],
   ['the fleet has no waves', { fleet: { 'prod-1': {}, 'prod-2': {} } }],
+  ['the waves have been removed', { before: inOrder((s) => s.set({ wave: 0 }), 1) }],
+  [
+    'the waves were removed before the previous edit',
+    {
+      before: inOrder(
+        (s) => s.set({ wave: 0 }),
+        1,
+        (s) => s.edit('between'),
+        60,
+      ),
+    },
+  ],
   ['staging has another kind', { fleet: withStaging({ kind: 'rke2' }) }],
   ['staging has a managed control plane', { fleet: withStaging({ kind: 'managed' }) }],
   ["staging's chart ignores the policy", { fleet: withStaging({ kind: 'deaf' }), before: inOrder(40) }],
