@@ -65,7 +65,7 @@ export function fleet(api: Api, namespace: string): Fleet {
       api.create(clusterDeployments(namespace), deploymentManifest(name, spec)),
     setReference: (name, auditPolicy) =>
       api.mergePatch(clusterDeployments(namespace, name), {
-        metadata: { annotations: { 'auditpolicy.dev/default': auditPolicy === null ? 'false' : null } },
+        metadata: { annotations: { 'auditpolicy.dev/default': auditPolicy ? null : 'false' } },
         spec: { auditPolicy },
       }),
     createRelease: (name, values = {}, spec = {}) =>

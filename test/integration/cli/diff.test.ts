@@ -196,8 +196,10 @@ test('diff reports a usage error for a policy in another namespace, or for a nam
 test('when policy references change, diff compares the old and new policies and lists only the clusters that switch', async () => {
   const moves = [
     deploymentManifest('three', { auditPolicy: 'q' }),
-    deploymentManifest('single'),
-    deploymentManifest('suspended'),
+    ...['single', 'suspended'].map((name) => ({
+      ...deploymentManifest(name),
+      metadata: { name, annotations: { 'auditpolicy.dev/default': 'false' } },
+    })),
   ];
   const files = [manifest('q', NONE_FOR_BOB), ...moves.map((move) => `${JSON.stringify(move)}\n`)].join(
     '---\n',

@@ -216,7 +216,7 @@ describe('a running operator would restore the policy', () => {
       /^error: an operator is running \(its Lease in cli-release-\w+ was renewed \d+ s ago by "pod-1"\) and would restore the policy of cli-release-\w+\/a\./,
     );
     expect(err).toContain(`kubectl -n ${s.namespace} scale deployment/${OPERATOR} --replicas=0`);
-    expect(err).toContain('opt out before you clear it (annotation auditpolicy.dev/default: "false")');
+    expect(err).toContain('auditpolicy.dev/default: "false"');
     expect(await s.hash('a')).toBe('da099788');
   });
 

@@ -253,7 +253,7 @@ describe('with defaultPolicy', () => {
     const { out } = await fleet.run('diff', '-f', fleet.writeObjects(deploymentManifest('a', {})));
     expect(out).toContain('0 would be updated');
     expect(out).not.toContain('no request is recorded');
-    await s.fleet.setReference('a', null);
+    await s.api.mergePatch(clusterDeployments(s.namespace, 'a'), { spec: { auditPolicy: null } });
     await s.waitFor('a', 'False', 'PolicyRequired');
     await expectOptOutClears();
   });

@@ -228,15 +228,17 @@ describe('auditpolicy.dev/propagation', () => {
   });
   afterAll(() => s.stop());
 
-  test('with Hold propagation, an edit reaches only new clusters, and the policy status reports the hold', async () => {
+  test('with Hold propagation, an edit reaches neither running nor new clusters, and the policy status reports the hold', async () => {
     await propagate(s, 'Hold');
     await s.fleet.editPolicy('p', REQUEST_RULES);
     for (const name of clusterNames(3)) {
       await s.waitFor(name, 'False', 'ChangeHeld', 'auditpolicy.dev/propagation is Hold');
       expect(await s.hash(name)).toBe(METADATA);
     }
-    await s.deliver('late', 'p');
-    expect(await s.hash('late')).toBe(REQUEST);
+    await s.fleet.createRelease('late');
+    await s.fleet.createDeployment('late', { auditPolicy: 'p' });
+    await s.waitForHash('late', METADATA);
+    await s.waitFor('late', 'False', 'ChangeHeld');
     await eventually(async () => {
       const policy = await s.api.get(auditPolicies(s.namespace, 'p'));
       expect(JSON.stringify(policy.status)).toContain('auditpolicy.dev/propagation is Hold');
