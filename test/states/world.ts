@@ -209,7 +209,10 @@ export class World {
   }
 
   setReference(auditPolicy: string | null = this.policy): Promise<KubeObject> {
-    return this.patchDeployment({ spec: { auditPolicy } });
+    return this.patchDeployment({
+      metadata: { annotations: { 'auditpolicy.dev/default': auditPolicy ? null : 'false' } },
+      spec: { auditPolicy },
+    });
   }
 
   patchDeployment(patch: Json): Promise<KubeObject> {

@@ -7,6 +7,8 @@ type Json = Record<string, unknown>;
 
 export const METADATA_RULES = [{ level: 'Metadata' }];
 export const REQUEST_RULES = [{ level: 'Request' }];
+/** An edit of `METADATA_RULES` that has no gap. */
+export const POD_BODY_RULES = [{ level: 'Request', resources: [{ resources: ['pods'] }] }, ...METADATA_RULES];
 export const NONE_FOR_BOB = [{ level: 'None', users: ['bob'] }, { level: 'Metadata' }];
 
 export function policyManifest(name: string, rules: unknown, annotations: Json = {}): Json {

@@ -2,7 +2,7 @@
 import { RELEASE } from '../../support/chart.ts';
 import { parseOutput } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
-import { deploymentManifest, policyManifest, REQUEST_RULES } from '../../support/fleet.ts';
+import { deploymentManifest, POD_BODY_RULES, policyManifest, REQUEST_RULES } from '../../support/fleet.ts';
 import {
   buildControlPlane,
   INJECTION_LABELS,
@@ -53,7 +53,7 @@ test('the commands that read files know the label', async () => {
   const file = fleet.writeObjects(
     labelled,
     buildCluster('edge-1'),
-    policyManifest('p', REQUEST_RULES),
+    policyManifest('p', POD_BODY_RULES),
     deploymentManifest('edge-1', { auditPolicy: 'p' }),
   );
   for (const command of [['diff'], ['adopt', '--check']])

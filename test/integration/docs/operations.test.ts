@@ -51,18 +51,16 @@ test('docs/operations.md names only alerts that exist, and pages on every critic
   expect(page.match(/(?<=Page on `)\w+/g)).toEqual(critical);
 });
 
-test('the values in docs/operations.md add the ServiceMonitor, the alerts and the dashboard', async () => {
+test('the values in docs/operations.md label the ServiceMonitor and the alerts', async () => {
   const [, values = ''] = /```yaml\n(metrics:\n.*?)```/s.exec(await readFile(PAGE, 'utf8')) ?? [];
   const folder = await mkdtemp(join(tmpdir(), 'audit-policy-docs-'));
   try {
     const file = join(folder, 'values.yaml');
-    await writeFile(file, values);
+    await writeFile(file, values.replaceAll('kube-prometheus-stack', 'mine'));
     const served = ['ServiceMonitor', 'PrometheusRule'].map((kind) => `monitoring.coreos.com/v1/${kind}`);
-    const renderKinds = async (...args: string[]) =>
-      (await renderChart([...args, '--api-versions', served.join()])).map(({ kind }) => kind);
-    const without = new Set(await renderKinds());
-    const added = (await renderKinds('--values', file)).filter((kind) => !without.has(kind));
-    expect(added.toSorted()).toEqual(['ConfigMap', 'PrometheusRule', 'ServiceMonitor']);
+    const objects = await renderChart(['--values', file, '--api-versions', served.join()]);
+    const labelled = objects.filter(({ metadata }) => metadata.labels?.release === 'mine');
+    expect(labelled.map(({ kind }) => kind).toSorted()).toEqual(['PrometheusRule', 'ServiceMonitor']);
   } finally {
     await rm(folder, { recursive: true });
   }

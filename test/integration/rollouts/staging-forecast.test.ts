@@ -1,12 +1,12 @@
 // The forecast and the check, on a real API server. The steps build on each other.
 import { parseOutput, runOn } from '../../support/cli.ts';
-import { deploymentManifest, METADATA_RULES, policyManifest, REQUEST_RULES } from '../../support/fleet.ts';
+import { deploymentManifest, METADATA_RULES, policyManifest, POD_BODY_RULES } from '../../support/fleet.ts';
 import { startInjectionServer, type InjectionServer } from '../../support/injection-server.ts';
 import { clusterDeployments, namespaces } from '../../support/kinds.ts';
 import { KubeadmFleet } from '../../support/kubeadm-fleet.ts';
 
 const STAGING = deploymentManifest('staging', { auditPolicy: 'p' }, { 'auditpolicy.dev/wave': '-1' });
-const EDIT = policyManifest('p', REQUEST_RULES);
+const EDIT = policyManifest('p', POD_BODY_RULES);
 
 let server: InjectionServer;
 let fleet: KubeadmFleet;
