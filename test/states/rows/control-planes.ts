@@ -293,7 +293,7 @@ export const controlPlaneRows = defineRows({ group }, [
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'ConsentNeeded' },
     message:
-      'Revision <hash> is waiting for your consent. The control plane has 1 node, so etcd can lose its quorum during an update. Before the next change, see "kubectl audit-policy docs rollouts". To consent, run "kubectl audit-policy approve -n <namespace> consent-needed --hash <hash>".',
+      'Revision <hash> is waiting for your consent. The control plane has 1 node, so etcd can lose its quorum during an update. Before the next change, see "kubectl audit-policy docs rollouts". This cluster has no audit policy, so it records nothing. To consent, run "kubectl audit-policy approve -n <namespace> consent-needed --hash <hash>".',
     events: ['Warning SingleControlPlane'],
     deployed: 'nothing',
   },
