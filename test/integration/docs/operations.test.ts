@@ -7,6 +7,7 @@ import { sharedApi, sharedKubeconfig } from '../../support/api.ts';
 import { renderChart } from '../../support/chart.ts';
 import { runOn } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
+import { dig } from '../../support/json.ts';
 import { configMaps } from '../../support/kinds.ts';
 import { createNamespace } from '../../support/namespace.ts';
 import { readSectionCommands, Reader } from '../../support/reader.ts';
@@ -59,7 +60,7 @@ test('the values in docs/operations.md label the ServiceMonitor and the alerts',
     await writeFile(file, values.replaceAll('kube-prometheus-stack', 'mine'));
     const served = ['ServiceMonitor', 'PrometheusRule'].map((kind) => `monitoring.coreos.com/v1/${kind}`);
     const objects = await renderChart(['--values', file, '--api-versions', served.join()]);
-    const labelled = objects.filter(({ metadata }) => metadata.labels?.release === 'mine');
+    const labelled = objects.filter(({ metadata }) => dig(metadata, 'labels', 'release') === 'mine');
     expect(labelled.map(({ kind }) => kind).toSorted()).toEqual(['PrometheusRule', 'ServiceMonitor']);
   } finally {
     await rm(folder, { recursive: true });

@@ -189,7 +189,8 @@ export const clearedRows = defineRows({ group }, [
     arrange: clearBeforeFluxSettles,
     act: (w) => w.setReference(),
     condition: { status: 'False', reason: 'RollInProgress' },
-    message: 'Revision <hash> waits until the update that removes the policy is finished.',
+    message:
+      'Revision <hash> waits until the update that removes the policy is finished. This cluster has no audit policy, so it records nothing.',
     requeue: 'at the roll deadline',
     deployed: 'nothing',
   },

@@ -165,7 +165,7 @@ export const clusterTargetRows = defineRows({ group: 'The target is a Cluster' }
     act: reference,
     condition: { status: 'False', reason: 'TopologyPending' },
     message:
-      'Cluster "topology-pending": Cluster API has not attempted its current topology. Revision <hash> waits for that attempt.',
+      'Cluster "topology-pending": Cluster API has not attempted its current topology. Revision <hash> waits for that attempt. This cluster has no audit policy, so it records nothing.',
     requeue: 'after 1m',
   },
 ]);

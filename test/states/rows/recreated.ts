@@ -84,13 +84,13 @@ export const recreatedRows = defineRows({ group }, [
   {
     id: 'deployment-made-again-bare',
     given:
-      'The ClusterDeployment is recreated without a policy after the rollout. The operator clears the old values.',
+      'The ClusterDeployment is recreated without a policy after the rollout, and opts out. The operator clears the old values.',
     arrange: async (w) => {
       await w.deliver();
       await w.deleteDeployment();
       await w.waitUntilIdle();
     },
-    act: (w) => w.createDeployment({ auditPolicy: null }),
+    act: (w) => w.createDeployment({ auditPolicy: null }, { 'auditpolicy.dev/default': 'false' }),
     writes: ['patch ConfigMap', 'apply HelmRelease'],
     condition: 'none',
     events: ['Normal AuditPolicyCleared'],

@@ -47,7 +47,7 @@ export const stoppedRows = defineRows({ group }, [
     act: (w) => w.patchDeployment({ metadata: { annotations: PAUSED }, spec: { auditPolicy: w.policy } }),
     condition: { status: 'False', reason: 'Paused' },
     message:
-      'ClusterDeployment "paused-first": paused by annotation auditpolicy.dev/paused. Nothing is written. No policy is deployed. Revision <hash> is desired.',
+      'ClusterDeployment "paused-first": paused by annotation auditpolicy.dev/paused. This cluster has no audit policy, so it records nothing. Nothing is written. No policy is deployed. Revision <hash> is desired.',
     deployed: 'nothing',
   },
   {

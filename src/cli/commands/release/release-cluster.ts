@@ -262,7 +262,7 @@ function planKcmRelease({ deployment: { assignment, auditPolicy }, target }: Obs
 }
 
 function withoutReference(observed: Observed): Observed {
-  const deployment = { ...observed.deployment, paused: false, isOptedOut: true };
+  const deployment = { ...observed.deployment, paused: false, isOptedOut: true as const };
   delete deployment.auditPolicy;
   const cleared = { ...observed, deployment };
   delete cleared.policy;
