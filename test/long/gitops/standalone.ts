@@ -146,11 +146,9 @@ async function revertBadEdit(m: Management): Promise<void> {
 
   addCluster(m, 'new');
   await m.push(ROLLOUT);
-  await until(async () =>
-    assert.match(await waitForCluster(m, 'new', 'ChangeHalted'), /Flux waits for a policy/),
-  );
-  await waitForDependency(m, 'new');
-  assert.deepEqual(m.history.list('new', 'audited'), []);
+  await waitForCluster(m, 'new', 'ChangeHalted');
+  // A new cluster starts with the tested revision.
+  await until(async () => assert.equal((await m.readHashes()).at(-1), good));
 
   m.repository.git('revert', '--no-commit', commit);
   await m.push();
