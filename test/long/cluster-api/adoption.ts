@@ -34,8 +34,9 @@ export async function testBadAdoption(fleet: Fleet, commits: Commits): Promise<v
     ...production.map((cluster) => ({ cluster })),
     { cluster: staging, annotations: FIRST_WAVE },
   ];
-  await fleet.writePolicy(FATAL);
-  await adopt(fleet, members, commits);
+  // `diff` sees every namespace, so another scenario's halt of the same revision would change its forecast.
+  await fleet.writePolicy(`${FATAL}-${fleet.namespace}`);
+  await adopt(fleet, members, commits, members.length);
   const broken = await staging.waitUntilBroken();
   for (const cluster of production) await cluster.waitForCondition('ChangeHalted');
   await fleet.readAdvice();
@@ -63,7 +64,8 @@ export async function testGoodAdoption(fleet: Fleet, commits: Commits): Promise<
   const canary = { cluster: staging, annotations: FIRST_WAVE };
   const later = { cluster: production, annotations: { 'auditpolicy.dev/window': `${day} 02:00-04:00` } };
   const revision = await fleet.writePolicy('good');
-  await adopt(fleet, [later, { ...canary, release: REMEDIATION }], commits);
+  // After one commit, staging waits for the user, so production cannot get its proof yet.
+  await adopt(fleet, [later, { ...canary, release: REMEDIATION }], commits, commits === 'one commit' ? 1 : 2);
 
   if (commits === 'one commit') {
     await staging.waitForCondition('HelmReleasePending', /Remove spec.install.remediation/);
@@ -128,7 +130,7 @@ async function startOldCluster(
   return cluster;
 }
 
-async function adopt(fleet: Fleet, members: Member[], commits: Commits): Promise<void> {
+async function adopt(fleet: Fleet, members: Member[], commits: Commits, updates: number): Promise<void> {
   if (commits === 'two commits') {
     await commit(
       fleet,
@@ -141,7 +143,7 @@ async function adopt(fleet: Fleet, members: Member[], commits: Commits): Promise
   for (const command of [['diff'], ['adopt', '--check']]) {
     const { code, output } = await fleet.command(...command, '-f', file);
     fleet.record(`$ ${command.join(' ')}\n${output}`);
-    assert.match(output, new RegExp(` ${members.length} (control planes )?would be updated`));
+    assert.match(output, new RegExp(` ${updates} (control planes )?would be updated`));
     assert.equal(code, 1);
   }
   await commit(fleet, objects);

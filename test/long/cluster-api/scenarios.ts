@@ -78,6 +78,12 @@ export const SCENARIOS: readonly Scenario[] = [
     run: testHealthCheck,
   },
   {
+    name: 'dead-start',
+    what: 'the printed command repairs a cluster that was created with a bad revision',
+    operator: { minuteSeconds: 20, args: ['--roll-deadline', '1m'] },
+    run: testDeadStart,
+  },
+  {
     name: 'chart-upgrade',
     what: 'upgrading from the 0.2.0 kubeadm chart replaces no Machine',
     run: testChartUpgrade,
@@ -189,6 +195,19 @@ async function testHealthCheck(fleet: Fleet): Promise<void> {
   const broken = replaced.find((name) => fleet.kubeadm.nodes.get(name)?.fault !== undefined);
   assert.ok(broken, 'the health check has replaced no broken Machine');
   fleet.record(`  the health check has replaced ${broken}`);
+  await cluster.waitForStatus('InPlace');
+}
+
+async function testDeadStart(fleet: Fleet): Promise<void> {
+  await fleet.writePolicy(`${FATAL}-start`);
+  const cluster = await Cluster.install(fleet, 'a', { hasPolicy: true });
+  const broken = await cluster.waitUntilBroken();
+  const corrected = await fleet.writePolicy('corrected');
+  await cluster.waitForCondition('RolloutFailed', /kubectl delete machine/);
+  const [deletion = ''] = (await fleet.readAdvice()).filter((each) => each.includes(' delete '));
+  assert.ok(deletion.endsWith(broken.name), deletion);
+  await fleet.runTool('kubectl', ...deletion.split(' ').slice(1));
+  await cluster.waitUntilRunning(corrected);
   await cluster.waitForStatus('InPlace');
 }
 

@@ -7,7 +7,10 @@ import { API_VERSION, SYSTEM } from './manager.ts';
 import { restoreByRunbook } from './restore.ts';
 import { ALL, annotate, expectUnchanged, type World } from './world.ts';
 
-/** The steps with a gap. KCM distributes the policy `shared`. The policy `own` has the same rules, and never has the annotation. */
+/**
+ * The steps with a gap. KCM distributes the policy `shared`. The policy `own` has the same rules, and never accepts the gap. Neither
+ * has a staging cluster, so both name their own canary wave.
+ */
 
 const DENIAL = /denied the request: rule 1 drops access to secrets, .*kubectl exec/;
 
@@ -51,7 +54,7 @@ function applyGap(w: World, namespace: string, name: string, annotation = ''): P
   return w.run(`kubectl apply --server-side -f - <<'EOF'
 apiVersion: ${API_VERSION}
 kind: ClusterAuditPolicy
-metadata: {name: ${name}, namespace: ${namespace}, annotations: {${annotation}}}
+metadata: {name: ${name}, namespace: ${namespace}, annotations: {auditpolicy.dev/canary-wave: '1', ${annotation}}}
 spec: {policy: {rules: [{level: None, users: [ci]}, {level: Metadata}]}}
 EOF`);
 }

@@ -1,6 +1,8 @@
 import { isObjectName } from '../../../../api/names.ts';
 import { formatTime, joinSentences } from '../../../../text/format.ts';
 import { isBrokenBy } from '../../facts/record.ts';
+import { isRestored } from '../../facts/restore.ts';
+import { isFinished } from '../../objects/changes.ts';
 import type { PendingNode } from '../../objects/nodes.ts';
 import { findResumeRisk } from '../../order/change.ts';
 import type { Assessment } from '../../progress/assess.ts';
@@ -168,6 +170,8 @@ export function describePendingNode(
       `The provider is waiting for one of the pods "${name}" to "${lastName}". Run "kubectl get pods -n ${deployment.namespace}", and delete the pod that does not become ready.`,
       state === 'old' ? suggestWakeUp(cluster) : undefined,
     );
+  if (isFirstMachineDead(cluster))
+    return `The control plane has never started, and the provider does not replace its first ${node}, which has an earlier revision. If this cluster has never worked, delete that Machine with "kubectl delete machine -n ${deployment.namespace} ${name}".`;
   const waiting =
     createdMs === undefined
       ? `is waiting for ${node}`
@@ -180,6 +184,16 @@ export function describePendingNode(
   if (!isLeftoverBroken(cluster))
     return `The provider ${waiting}. It has an earlier revision and may still be starting. Watch it with "kubectl get ${kind.toLowerCase()}s -n ${deployment.namespace}".`;
   return suggestDeletion(cluster, waitsFor);
+}
+
+/** Cluster API updates no control plane that is not initialized, so a fix never reaches a cluster that was created with a bad revision. */
+export function isFirstMachineDead(cluster: Assessment): boolean {
+  const { capiCluster, controlPlane, rollout } = cluster;
+  if (!capiCluster?.isInitializing || isRestored(cluster) || controlPlane.pausedObject !== undefined)
+    return false;
+  const { kind, state } = controlPlane.nodes?.waitsFor ?? {};
+  if (kind !== 'Machine' || state !== 'old' || rollout.phase === 'rolling') return false;
+  return !rollout.changes.some(({ phase }) => isFinished(phase));
 }
 
 function suggestDeletion(cluster: Assessment, { createdMs = 0, kind, name }: PendingNode): string {

@@ -10,6 +10,7 @@ import {
   describePause,
   describePendingNode,
   describeUnknownNodes,
+  isFirstMachineDead,
   suggestVerify,
 } from './blocker.ts';
 import { describeNotConsumed, findLoss } from './lost-policy.ts';
@@ -21,6 +22,8 @@ export function describeRollout(cluster: Assessment): Finding | undefined {
   const { record, rollout, target } = cluster;
   if (record === undefined || target === undefined) return undefined;
   if (isFinished(rollout.phase)) return describeUnconfirmed(cluster);
+  if (isFirstMachineDead(cluster))
+    return toFailure(`${formatSubject(cluster)}: the update cannot start.`, describePendingNode(cluster));
   if (isStuckOnUnrelatedProblem(cluster)) return describeUnrelatedProblem(cluster);
   if (rollout.phase === 'failed') return describeFailedRollout(cluster);
   if (isIgnoredByControlPlane(cluster)) return describeIgnoredChange(cluster);
