@@ -64,7 +64,7 @@ export async function testGoodAdoption(fleet: Fleet, commits: Commits): Promise<
   const canary = { cluster: staging, annotations: FIRST_WAVE };
   const later = { cluster: production, annotations: { 'auditpolicy.dev/window': `${day} 02:00-04:00` } };
   const revision = await fleet.writePolicy('good');
-  // After one commit, staging waits for the user, so production cannot get its proof yet.
+  // After one commit, staging waits for the user, so `diff` expects no proof for production yet.
   await adopt(fleet, [later, { ...canary, release: REMEDIATION }], commits, commits === 'one commit' ? 1 : 2);
 
   if (commits === 'one commit') {
@@ -143,7 +143,8 @@ async function adopt(fleet: Fleet, members: Member[], commits: Commits, updates:
   for (const command of [['diff'], ['adopt', '--check']]) {
     const { code, output } = await fleet.command(...command, '-f', file);
     fleet.record(`$ ${command.join(' ')}\n${output}`);
-    assert.match(output, new RegExp(` ${updates} (control planes )?would be updated`));
+    const expected = command[0] === 'diff' ? updates : `${members.length} control planes`;
+    assert.match(output, new RegExp(` ${expected} would be updated`));
     assert.equal(code, 1);
   }
   await commit(fleet, objects);

@@ -10,7 +10,7 @@ import { DEADLY_USER } from './provider.ts';
 
 const README = 'examples/gitops-kcm/README.md';
 const POLICY_FILE = 'fleet/policy.yaml';
-const HOLD = '    auditpolicy.dev/propagation: Hold\n';
+const HOLD = '  annotations: {auditpolicy.dev/propagation: Hold}\n';
 
 /** A week of commits to examples/gitops-kcm. Each edit is also a rename, because KCM's policies are immutable. */
 export async function runBesideKcm(m: Management): Promise<void> {
@@ -79,7 +79,7 @@ async function optIn(m: Management): Promise<void> {
 async function holdAndEdit(m: Management): Promise<void> {
   const before = await m.readHashes();
   editPolicy(m, 'second');
-  m.repository.edit(POLICY_FILE, 'annotations:\n', `$&${HOLD}`);
+  m.repository.edit(POLICY_FILE, 'metadata:\n', `$&${HOLD}`);
   await m.push();
   await waitForReport(m, 'edge-1', 'ChangeHeld');
   assert.deepEqual(await m.readHashes(), before);
@@ -101,7 +101,7 @@ async function revertBadEdit(m: Management): Promise<void> {
   for (const name of ['edge-2', 'edge-3']) await waitForReport(m, name, 'ChangeHalted');
   await m.pushUnrelated();
   const create = `sed s/edge-3/new/ ${m.repository.dir}/fleet/edge-3.yaml | kubectl create --dry-run=server -f -`;
-  await until(async () => assert.match(await m.run(create), /Warning: .* is halted/));
+  await until(() => assert.rejects(m.run(create), /denied the request: .* is halted/));
   m.repository.git('revert', '--no-commit', commit);
   await m.push();
   await waitUntilRunning(m, 'baseline-second');
@@ -117,7 +117,7 @@ async function acceptAndRevertGap(m: Management): Promise<void> {
     await m.pushDenied('fleet', /rule 1 drops access to secrets, .*kubectl exec/),
   );
   repository.git('tag', 'denied');
-  repository.edit(POLICY_FILE, 'annotations:\n', `$&    ${acceptance}\n`);
+  repository.edit(POLICY_FILE, 'metadata:\n', `$&  annotations: {${acceptance}}\n`);
   await m.push();
   await waitUntilRunning(m, 'baseline-gap');
   const withGap = await m.readHashes();

@@ -187,7 +187,7 @@ async function forceAndAcceptGap(m: Management): Promise<void> {
   const acceptance = extractAcceptance(
     await m.pushDenied('audit-policies', /rule \d+ drops access to secrets, kubectl exec/),
   );
-  repository.edit(POLICY_FILE, 'annotations:\n', `$&    ${acceptance}\n`);
+  repository.edit(POLICY_FILE, 'metadata:\n', `$&  annotations: {${acceptance}}\n`);
   const accepted = await m.push();
   await waitUntilRunning(m, 4);
   assert.ok(!(await m.readHashes()).includes(before));
