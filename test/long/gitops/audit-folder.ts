@@ -109,7 +109,7 @@ async function addClusters(fleet: FolderFleet): Promise<void> {
 }
 
 async function giveOtherRules(fleet: FolderFleet): Promise<void> {
-  await fleet.follow('generate');
+  await fleet.follow('generate write-bodies');
   fleet.repository.edit('audit/namespaces/edge-1/kustomization.yaml', /$/, '  - payments.yaml\n');
   fleet.repository.edit(locateCluster('edge-1'), 'auditPolicy: baseline', 'auditPolicy: payments');
   await fleet.commit({ updated: ['edge-1'] });

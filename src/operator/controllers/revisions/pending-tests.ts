@@ -1,20 +1,16 @@
 import { CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
-import { ANNOTATION_PENDING_TESTS, revisionName } from '../../../api/names.ts';
+import { ANNOTATION_PENDING_TESTS, ANNOTATION_UNDELIVERED, revisionName } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { buildAnnotationPatch, buildRevision } from '../../plan/writes/manifests.ts';
-import type { Judge } from '../../plan/objects/audit-policy.ts';
 import { readStoredRevision, type StoredRevision } from '../../plan/objects/revision.ts';
 import { formatPendingTests } from '../../plan/objects/pending-tests.ts';
-import type { AcceptedPolicy } from '../../../policy/content.ts';
 import type { ClusterStore } from '../cluster-store.ts';
 import type { PendingTestsLedger } from '../cluster/pending-tests-ledger.ts';
-import { withSourceDelays } from '../policy/copies.ts';
 
 interface Options {
   client: KubeClient;
   cache: ClusterStore;
   pendingTests: PendingTestsLedger;
-  judge?: Judge | undefined;
 }
 
 /** Ends the pending tests that a namespace no longer waits for, and stores the others on its ControllerRevisions. */
@@ -53,21 +49,6 @@ function findRevision(
   return revisions.byIndex('namespace', namespace).find(({ sha256 }) => sha256.startsWith(hash));
 }
 
-/** A stored revision is not judged again, so only an admitted revision may be stored. */
-function findAdmitted(
-  { cache, judge }: Options,
-  namespace: string,
-  hash: string,
-): AcceptedPolicy | undefined {
-  return cache.policies.byIndex('namespace', namespace).find((policy) => {
-    const {
-      content: { accepted },
-      gapAnnotation = '',
-    } = withSourceDelays(cache, policy);
-    return accepted?.hash === hash && (!judge || judge(accepted, gapAnnotation).state === 'admitted');
-  })?.content.accepted;
-}
-
 /** A namespace that is still waiting may not have stored the revision yet. */
 async function writePendingTests(
   options: Options,
@@ -77,7 +58,9 @@ async function writePendingTests(
   const { cache, client } = options;
   const annotations = { [ANNOTATION_PENDING_TESTS]: text ?? null };
   const revision = findRevision(cache, namespace, hash);
-  const policy = revision ? undefined : findAdmitted(options, namespace, hash);
+  const policy = cache.policies
+    .byIndex('namespace', namespace)
+    .find(({ content }) => content.accepted?.hash === hash)?.content.accepted;
   const written = revision
     ? await client.mergePatch(CONTROLLER_REVISIONS, revision, buildAnnotationPatch(revision, annotations), {
         signal,
@@ -86,7 +69,10 @@ async function writePendingTests(
       (await client.create(
         CONTROLLER_REVISIONS,
         { namespace, name: revisionName(policy.sha256) },
-        buildRevision(namespace, policy.sha256, policy.yaml, { annotations, isBesideKcm: cache.kcmPresent }),
+        buildRevision(namespace, policy.sha256, policy.yaml, {
+          annotations: { ...annotations, [ANNOTATION_UNDELIVERED]: 'true' },
+          isBesideKcm: cache.kcmPresent,
+        }),
         { signal },
       ));
   if (written?.sent) cache.revisions.upsert(readStoredRevision(written.object));

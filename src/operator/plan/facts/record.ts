@@ -157,6 +157,15 @@ function addMissingEntry(
   return [{ hash, phase, sinceMs: writtenMs ?? now }, ...earlier];
 }
 
+export function isStoredAsDelivered(
+  { storedRevisions, undeliveredRevisions }: Observed,
+  sha256: string,
+): boolean {
+  return (
+    storedRevisions.includes(sha256) && !undeliveredRevisions?.some((revision) => revision.sha256 === sha256)
+  );
+}
+
 /** Returns the stored revision with this hash in the cluster's namespace, if it has a halt or a canary. */
 export function findAnnotatedRevision(
   { annotatedRevisions }: Observed,

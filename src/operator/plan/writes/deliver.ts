@@ -1,4 +1,5 @@
 import { hasDesiredMetadata, hasExactContent } from '../facts/deployed-state.ts';
+import { isStoredAsDelivered } from '../facts/record.ts';
 import type { Action, Decision } from '../types.ts';
 import type { DeliverableCluster } from './checks.ts';
 import { markCanary } from './halt-and-canary.ts';
@@ -7,10 +8,10 @@ import { writeConfigMap } from './repair.ts';
 
 /** Writes the ControllerRevision, then the ConfigMap, then the HelmRelease values, skipping whatever is already up to date. */
 export function planDelivery(cluster: DeliverableCluster): Decision {
-  const { areValuesCurrent, desired, target, storedRevisions, conflictingManagers } = cluster;
+  const { areValuesCurrent, desired, target, conflictingManagers } = cluster;
   const { sha256, yaml, hash } = desired;
   const actions: Action[] = [];
-  if (!storedRevisions.includes(sha256)) actions.push({ type: 'KeepRevision', sha256, yaml });
+  if (!isStoredAsDelivered(cluster, sha256)) actions.push({ type: 'KeepRevision', sha256, yaml });
   if (!areValuesCurrent) actions.push(...markCanary(cluster, sha256));
   actions.push(...planConfigMapWrites(cluster));
   if (!areValuesCurrent) {
