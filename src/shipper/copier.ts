@@ -1,0 +1,116 @@
+import { dirname } from 'node:path';
+import type { Logger } from '../framework/observability/logger.ts';
+import { findLogs } from './find-logs.ts';
+import { LogReader, type Sink } from './log-reader.ts';
+import type { State } from './state.ts';
+
+export interface CopierOptions {
+  readonly folders: readonly string[];
+  readonly node: string;
+  readonly state: State;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+  readonly onCopied: () => void;
+}
+
+/** Copies new events from all logs of the node into the queue, where they outlive the logs' own files. */
+export class Copier {
+  readonly #options: CopierOptions;
+  readonly #readers: Map<string, LogReader>;
+
+  constructor(options: CopierOptions) {
+    this.#options = options;
+    this.#readers = new Map(
+      [...options.state.logs].map(([path, saved]) => [path, new LogReader(path, saved)]),
+    );
+  }
+
+  /** Copies what the logs have now. Returns what is wrong, so that one unreadable log does not stop the others. */
+  async copy(): Promise<string[]> {
+    const problems: string[] = [];
+    const attempt = async (step: () => unknown): Promise<void> => {
+      try {
+        await step();
+      } catch (error) {
+        problems.push(`Cannot copy the log: ${(error as Error).message}.`);
+      }
+    };
+    // Saving comes first, because the store has usually accepted the previous events by now, so that they need no flush.
+    await attempt(() => this.save());
+    await attempt(() => this.#relieveDisk());
+    const { folders, node } = this.#options;
+    const found = new Map<string, { paths: string[]; list: () => string[] }>();
+    for (const folder of folders)
+      await attempt(() => {
+        for (const [path, paths] of findLogs(folder, node))
+          found.set(path, { paths, list: () => findLogs(folder, node).get(path) ?? [] });
+      });
+    const gone = problems.length > 0 ? [] : [...this.#readers.keys()].filter((path) => !found.has(path));
+    for (const path of [...gone, ...found.keys()]) await attempt(() => this.#copyLog(path, found.get(path)));
+    if (!this.hasLog() && problems.length === 0)
+      problems.push(
+        `Found no audit log in ${folders.join(', ')}. Give this node's API server an audit policy, or mount its log's folder and add it with --folder.`,
+      );
+    return problems;
+  }
+
+  hasLog(): boolean {
+    return [...this.#readers.values()].some(({ hasEvents }) => hasEvents);
+  }
+
+  /** Returns the size of the events that the store does not have yet, and the time since which the oldest has waited. */
+  measureBacklog(): { bytes: number; sinceMs: number } {
+    const { bytes, segments } = this.#options.state.unsent;
+    const parts = [...this.#readers.values()].map((reader) => reader.measureUnread());
+    return {
+      bytes: parts.reduce((sum, part) => sum + part.bytes, bytes),
+      sinceMs: Math.min(segments[0]?.id ?? Infinity, ...parts.map(({ sinceMs }) => sinceMs)),
+    };
+  }
+
+  save(): void {
+    const { state } = this.#options;
+    for (const [path, reader] of this.#readers) {
+      const saved = reader.save();
+      if (saved) state.logs.set(path, saved);
+    }
+    state.save();
+  }
+
+  close(): void {
+    for (const reader of this.#readers.values()) reader.close();
+  }
+
+  async #copyLog(path: string, log: { paths: string[]; list: () => string[] } | undefined): Promise<void> {
+    const { logger, node, onCopied, signal, state } = this.#options;
+    const reader = this.#readers.get(path) ?? new LogReader(path);
+    this.#readers.set(path, reader);
+    const sink: Sink = {
+      hasRoom: () => !signal.aborted && state.hasRoom(),
+      append: (lines) => {
+        this.#relieveDisk();
+        state.unsent.append(lines);
+        onCopied();
+      },
+      onDamage: (error) =>
+        logger.error({ log: path, err: error }, 'skipped the rest of a damaged compressed file'),
+    };
+    if (log) return await reader.copy(log.paths, log.list, sink);
+    // During a rotation, a log can have no file for a moment.
+    const list = (): string[] => findLogs(dirname(path), node).get(path) ?? [];
+    if (list().length > 0) return;
+    await reader.copy([], list, sink);
+    reader.close();
+    this.#readers.delete(path);
+    state.logs.delete(path);
+  }
+
+  #relieveDisk(): void {
+    const events = this.#options.state.relieveDisk();
+    if (events > 0)
+      this.#options.logger.error(
+        { events },
+        'gave up the oldest unsent events, because the disk is nearly full',
+      );
+  }
+}
