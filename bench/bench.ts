@@ -11,6 +11,7 @@ import type { EditResult } from './result.ts';
 import { measureDelivery, runBench } from './run.ts';
 import { SeriesFile } from './series.ts';
 import { benchSearch } from './search.ts';
+import { benchShip } from './ship.ts';
 import { compareWithJq, PROGRAM } from './simulate/jq.ts';
 import { reportMemory } from './simulate/memory.ts';
 import { benchSimulate, formatSimulateResults } from './simulate/run.ts';
@@ -42,6 +43,10 @@ if (only === 'admission') process.stdout.write(await benchAdmission());
 if (only === 'enrol') {
   await buildOperator();
   process.stdout.write(await benchEnrol());
+}
+if (only === 'ship') {
+  await buildOperator();
+  for await (const line of benchShip()) process.stdout.write(line);
 }
 if (only === 'start') {
   await buildOperator();

@@ -4,9 +4,18 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 const FLEET_PARTS = ['delivery', 'edit'] as const;
 /**
  * Parts that can be measured on their own. Besides the fleet parts, these are startup time, reading audit logs, the webhook with a
- * minimum, injection's admission policies, and `enrol`.
+ * minimum, injection's admission policies, `enrol` and `ship`.
  */
-const ONLY_PARTS = [...FLEET_PARTS, 'start', 'simulate', 'search', 'minimum', 'admission', 'enrol'] as const;
+const ONLY_PARTS = [
+  ...FLEET_PARTS,
+  'start',
+  'simulate',
+  'search',
+  'minimum',
+  'admission',
+  'enrol',
+  'ship',
+] as const;
 export type OnlyPart = (typeof ONLY_PARTS)[number];
 
 /** The delivery paths on which an edit is measured. */

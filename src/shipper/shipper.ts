@@ -60,6 +60,7 @@ export class Shipper {
 
   measure(): Measurements {
     const { counts, setAside } = this.#options.state;
+    setAside.forgetDeleted();
     const { bytes, sinceMs } = this.#copier.measureBacklog();
     return {
       ...counts,

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { Metrics } from '../../src/framework/observability/metrics.ts';
+import { SHIPPER_METRICS } from '../../src/shipper/metrics.ts';
 import { code, page, table } from './markdown.ts';
 
 const ALERTS = 'charts/audit-policy-operator/files/alerts.yaml';
@@ -50,6 +51,12 @@ export function renderMetricsPage(): string {
       [...served.matchAll(/^# HELP (\w+) (.+)\n# TYPE \w+ (\w+)$/gm)].map(
         ([, name = '', help = '', type = '']) => [code(name), type, help],
       ),
+    ),
+    '## The shipper',
+    '[The shipper](../shipping.md#outages-and-alerts) serves these metrics on port 8080. Its counters survive a restart.',
+    table(
+      ['Metric', 'Meaning'],
+      SHIPPER_METRICS.map(({ name, help }) => [code(name), help]),
     ),
   );
 }

@@ -69,6 +69,12 @@ export const LEFTOVER =
 /** The passages of each file. */
 export const PASSAGES: Readonly<Record<string, readonly Passage[]>> = {
   ...EXAMPLE_PASSAGES,
+  'examples/shipper/daemonset.yaml': [
+    {
+      before: `image: ${OWN_IMAGE}:VERSION # Change: the image that you have pushed.`,
+      after: 'image: <image>:<version>',
+    },
+  ],
   'CHANGELOG.md': [
     {
       before: 'No version has been published or tagged, so build from source.',

@@ -1,0 +1,68 @@
+# Ships the audit log of each control-plane node. docs/shipping.md explains the options, and SECURITY.md the privileges.
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: audit-log-shipper, namespace: kube-system}
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: {name: audit-log-shipper, namespace: kube-system}
+spec:
+  selector:
+    matchLabels: {app.kubernetes.io/name: audit-log-shipper}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: audit-log-shipper}
+    spec:
+      serviceAccountName: audit-log-shipper
+      priorityClassName: system-node-critical
+      tolerations: [{operator: Exists}]
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms: # kubeadm leaves this label empty, but RKE2 and k0s set it to "true".
+              - matchExpressions: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]
+      containers:
+        - name: shipper
+          image: registry.example.com/audit-policy-operator:VERSION # Change: the image that you have pushed.
+          args:
+            - ship
+            - --store=https://logs.example/insert/opentelemetry # Change: your store. For Loki, the path is /otlp.
+            # - --cluster=edge-1 # Set this, unless you install node-reader.yaml.
+            # - --ca-file=/store/ca.crt
+            - --token-file=/store/token
+            - --node=$(NODE)
+            - --folder=/var/log/audit-policy-operator
+            - --folder=/var/log/kubernetes/audit
+            - --folder=/var/lib/rancher/rke2/server/logs
+            - --folder=/var/log/pods
+            - --state=/var/lib/audit-log-shipper
+            - --metrics-bind-address=:8080
+          env:
+            - {name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+          ports: [{name: metrics, containerPort: 8080}]
+          readinessProbe:
+            httpGet: {path: /readyz, port: metrics}
+          resources: # There is no limit, because one large event could then stop the log.
+            requests: {cpu: 10m, memory: 128Mi}
+          securityContext:
+            runAsUser: 0 # The logs belong to root.
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            seccompProfile: {type: RuntimeDefault}
+            capabilities:
+              drop: [ALL]
+              add: [DAC_OVERRIDE] # Only k0s needs this, because its log belongs to another user.
+          volumeMounts:
+            - {name: injected, mountPath: /var/log/audit-policy-operator, readOnly: true}
+            - {name: file, mountPath: /var/log/kubernetes/audit, readOnly: true}
+            - {name: rke2, mountPath: /var/lib/rancher/rke2/server/logs, readOnly: true}
+            - {name: pods, mountPath: /var/log/pods, readOnly: true}
+            - {name: store, mountPath: /store, readOnly: true}
+            - {name: state, mountPath: /var/lib/audit-log-shipper}
+      volumes: # A node uses only one of the log folders, so the kubelet creates the others.
+        - {name: injected, hostPath: {path: /var/log/audit-policy-operator, type: DirectoryOrCreate}}
+        - {name: file, hostPath: {path: /var/log/kubernetes/audit, type: DirectoryOrCreate}}
+        - {name: rke2, hostPath: {path: /var/lib/rancher/rke2/server/logs, type: DirectoryOrCreate}}
+        - {name: pods, hostPath: {path: /var/log/pods, type: DirectoryOrCreate}}
+        - {name: store, secret: {secretName: audit-store, optional: true}}
+        - {name: state, hostPath: {path: /var/lib/audit-log-shipper, type: DirectoryOrCreate}}

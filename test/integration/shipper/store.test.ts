@@ -1,0 +1,137 @@
+import { appendFileSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { assertShortened, buildEvent } from '../../collectors/large-events.ts';
+import { ShipProcess } from '../../shipper/process.ts';
+import { OtlpStore, type Reply } from '../../shipper/store.ts';
+import { createAuthority } from '../../support/certificates.ts';
+import { eventually } from '../../support/eventually.ts';
+import { run, TestFolder } from '../../unit/cli/run.ts';
+
+const authority = createAuthority('logs');
+const EVENT = buildEvent('first');
+let folder: TestFolder;
+let root: string;
+let store: OtlpStore;
+let shipper: ShipProcess;
+
+beforeEach(async () => {
+  folder = new TestFolder();
+  root = dirname(folder.write('ca.crt', authority.ca));
+  store = await OtlpStore.start(authority.issue('store', ['127.0.0.1']));
+  shipper = new ShipProcess(root, [
+    '--cluster=edge-1',
+    `--store=${store.url}/otlp/`,
+    `--ca-file=${root}/ca.crt`,
+  ]);
+  for (const path of ['store', 'var/log/kubernetes/audit']) mkdirSync(`${root}/${path}`, { recursive: true });
+});
+afterEach(async () => {
+  await shipper.stop();
+  store.close();
+  folder.remove();
+});
+
+const write = (line: string) => appendFileSync(`${root}/var/log/kubernetes/audit/audit.log`, `${line}\n`);
+const waitForRetry = () => eventually(() => expect(store.requests.length).toBeGreaterThan(1));
+const waitForEvent = () => eventually(() => expect(store.bodies).toEqual([EVENT]));
+
+test('the shipper is ready once it finds a log, and a stop repeats no event', async () => {
+  await shipper.start();
+  await eventually(() => expect(shipper.output).toContain(`${root}/var/log/pods`));
+  expect([await shipper.isReady(), await shipper.readMetric('ready')]).toEqual([false, 0]);
+  write(EVENT);
+  await eventually(async () =>
+    expect([await shipper.isReady(), await shipper.readMetric('backlog_bytes')]).toEqual([true, 0]),
+  );
+  expect(await shipper.stop()).toBe(0);
+  const large = buildEvent('large', { requestObject: 'a'.repeat(260_000) });
+  write(large);
+  await shipper.start('--tenant=12:34');
+  await eventually(async () => expect(await shipper.readMetric('shortened_events_total')).toBe(1));
+  expect(store.bodies).toEqual([EVENT, expect.any(String)]);
+  assertShortened(large, store.bodies[1]!);
+  expect(store.requests).toMatchObject([
+    { url: '/otlp/v1/logs', headers: { 'x-scope-orgid': 'audit' } },
+    { headers: { accountid: '12', projectid: '34' } },
+  ]);
+});
+
+test('a replaced token is used without a restart, and a store that echoes a token does not get it into the log', async () => {
+  store.reply = (_, { authorization }) => ({
+    status: authorization === 'Bearer new-hush' ? 200 : 401,
+    body: authorization?.includes('old') ? `bad: ${authorization}` : '',
+  });
+  folder.write('store/token', 'old-hush\r\n');
+  write(EVENT);
+  await shipper.start();
+  await waitForRetry();
+  folder.write('store/token', 'new-hush\n');
+  await waitForEvent();
+  expect(shipper.output).toContain('401 bad');
+  expect(shipper.output).not.toContain('hush');
+});
+
+test('a store with an unknown certificate gets no request', async () => {
+  write(EVENT);
+  await shipper.start(`--ca-file=${folder.write('other.crt', createAuthority('other').ca)}`);
+  await eventually(() => expect(shipper.output).toMatch(/certificate/));
+  expect(store.requests).toEqual([]);
+});
+
+test.each<[string, Reply]>([
+  ['a redirect', { status: 307, headers: { location: '/elsewhere' } }],
+  ['a login page', { status: 200, headers: { 'content-type': 'text/html' }, body: '<p>Log in', kept: [] }],
+  [
+    "another program's JSON",
+    { status: 200, headers: { 'content-type': 'application/json' }, body: '{"error":"x"}', kept: [] },
+  ],
+])('%s is no success', async (_, reply) => {
+  store.reply = () => reply;
+  write(EVENT);
+  await shipper.start();
+  await waitForRetry();
+  store.reply = () => ({
+    status: 200,
+    headers: { 'content-type': 'application/json' },
+    body: '{"partialSuccess":{}}',
+  });
+  await waitForEvent();
+  expect(new Set(store.requests.map(({ url }) => url))).toEqual(new Set(['/otlp/v1/logs']));
+});
+
+test('a partial success is set aside in a file that filter reads, and deleting that file ends the alert', async () => {
+  store.reply = () => ({
+    status: 200,
+    headers: { 'content-type': 'application/x-protobuf' },
+    body: Buffer.from([10, 2, 8, 1]),
+  });
+  write(EVENT);
+  await shipper.start();
+  await eventually(async () => expect(await shipper.readMetric('set_aside_events_total')).toBe(1));
+  expect([store.requests.length, await shipper.readMetric('set_aside_bytes')]).toEqual([1, EVENT.length + 1]);
+  const setAside = `${root}/var/lib/audit-log-shipper/set-aside`;
+  const file = `${setAside}/${readdirSync(setAside)[0]}`;
+  expect((await run(['filter', file])).out).toBe(`${EVENT}\n`);
+  rmSync(file);
+  expect(await shipper.readMetric('set_aside_bytes')).toBe(0);
+});
+
+test.each([
+  ['--store=logs.example', '--store'],
+  ['--store=https://user:hush@logs.example/v1/logs', '--store'],
+  ['--ca-file=package.json', '--ca-file'],
+  ['--state=package.json', '--state'],
+  ['--cluster=', '--cluster'],
+])('%s is a usage error', async (arg, option) => {
+  const { code, err } = await run([
+    'ship',
+    `--folder=${root}`,
+    `--state=${root}`,
+    `--store=${store.url}`,
+    '--cluster=a',
+    '--node=b',
+    arg,
+  ]);
+  expect([code, err]).toEqual([2, expect.stringContaining(option)]);
+  expect(err).not.toContain('hush');
+});

@@ -1,0 +1,127 @@
+import { mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { buildEvent } from '../../collectors/large-events.ts';
+import { POD_LOG, Rig, toRecords } from './rig.ts';
+
+const [A, B, C] = ['a', 'b', 'c'].map((id) => buildEvent(id)) as [string, string, string];
+
+/** Writes 200 events of 100 KB. */
+function writeBacklog(rig: Rig): string[] {
+  const lines = Array.from({ length: 200 }, (_, index) =>
+    buildEvent(`${index}`, { userAgent: 'a'.repeat(100_000) }),
+  );
+  rig.write(`${lines.join('\n')}\n`);
+  return lines;
+}
+
+test('a restart after a rotation and a compression repeats nothing', async () => {
+  using rig = new Rig();
+  rig.write(`${A}\n`);
+  await rig.ship();
+  rig.write(`${B}\n`);
+  rig.rotate();
+  rig.compress();
+  rig.write(`${A}\n${C}\n`);
+  rig.kill();
+  await rig.ship();
+  expect(rig.stored).toEqual([A, B, A, C]);
+});
+
+test('a truncated file is read from its beginning', async () => {
+  using rig = new Rig();
+  rig.write(`${A}\n${B}\n`);
+  await rig.ship();
+  truncateSync(join(rig.root, 'logs/audit.log'));
+  rig.write(`${C}\n`);
+  await rig.ship();
+  expect(rig.stored).toEqual([A, B, C]);
+});
+
+test('a damaged compressed file blocks no later one', async () => {
+  using rig = new Rig();
+  writeFileSync(join(rig.root, 'logs/audit-2026-12-01T09-00-00.000.log.gz'), 'damaged');
+  rig.write(`${A}\n`);
+  await rig.ship();
+  expect(rig.stored).toEqual([A]);
+});
+
+test("only this node's API server counts, and only once it writes to standard output", async () => {
+  using rig = new Rig(POD_LOG);
+  for (const other of [POD_LOG.replace('node-1', 'node-10'), POD_LOG.replace('kube-system', 'default')]) {
+    mkdirSync(dirname(join(rig.root, 'logs', other)), { recursive: true });
+    writeFileSync(join(rig.root, 'logs', other), toRecords(B)[0]!);
+  }
+  rig.write(...toRecords('I1201 started', 100, 'stderr'));
+  expect(await rig.copier.copy()).toHaveLength(1);
+  rig.write(...toRecords(A));
+  expect(await rig.copier.copy()).toEqual([]);
+  rig.write(...toRecords(C));
+  rmSync(join(rig.root, 'logs'), { recursive: true });
+  await rig.ship();
+  expect(rig.stored).toEqual([A, C]);
+  expect([...rig.state.logs]).toEqual([]);
+});
+
+test('a disk that is nearly full loses nothing while the log has the events', async () => {
+  using rig = new Rig();
+  rig.freeShare = () => 0.05;
+  const lines = writeBacklog(rig);
+  await rig.copier.copy();
+  expect(rig.state.unsent.bytes).toBeLessThan(5e6);
+  expect(rig.copier.measureBacklog().bytes).toBeGreaterThan(19.9e6);
+  await rig.ship();
+  expect(rig.stored).toEqual(lines);
+});
+
+test.each([
+  [0.17, false],
+  [0.15, true],
+])(
+  'if the log is deleted during an outage with %d of the disk free, giving up the oldest events is %s',
+  async (share, isGivenUp) => {
+    using rig = new Rig();
+    rig.freeShare = () => share;
+    const lines = writeBacklog(rig);
+    await rig.copier.copy();
+    rig.rotate();
+    rig.deleteRotated();
+    await rig.ship();
+    rig.kill();
+    const { givenUp } = rig.state.counts;
+    expect(givenUp > 0).toBe(isGivenUp);
+    expect(rig.stored).toEqual(lines.slice(givenUp));
+  },
+);
+
+test('a state folder that cannot be written delays events, but skips none', async () => {
+  using rig = new Rig();
+  rmSync(join(rig.root, 'state/unsent'), { recursive: true });
+  rig.write(`${A}\n`);
+  for (const _ of [1, 2]) expect(await rig.copier.copy()).toHaveLength(1);
+  rig.kill();
+  await rig.ship();
+  expect(rig.stored).toEqual([A]);
+});
+
+test('a state folder in format 1 opens whole', async () => {
+  using rig = new Rig();
+  const copied = `${A}\n${B}\n${C.slice(0, 50)}`;
+  rig.write(copied, `${C.slice(50)}\n`);
+  const log = {
+    positions: [{ bytes: copied.length, crc: crc32(copied) }],
+    hasEvents: true,
+    line: btoa(C.slice(0, 50)),
+    event: '',
+  };
+  const counts = { shortened: 1, setAside: 2, givenUp: 3 };
+  writeFileSync(
+    join(rig.root, 'state/state.json'),
+    JSON.stringify({ format: 1, counts, logs: [[join(rig.root, 'logs/audit.log'), log]] }),
+  );
+  writeFileSync(join(rig.root, 'state/unsent/at-1796119200000.log'), `${B}\n`);
+  rig.kill();
+  await rig.ship();
+  expect([rig.stored, rig.state.counts]).toEqual([[B, C], counts]);
+  expect(readdirSync(join(rig.root, 'state/unsent'))).toEqual([]);
+});
