@@ -3,6 +3,7 @@ import { patchAuditingNode, patchFreshNode } from './node/host-example.ts';
 import { withNode } from './node/node.ts';
 import { deliverPolicies } from './node/operator.ts';
 import { skipUnlessNodesCanRun } from './node/requirements.ts';
+import { shipLogs } from './node/shipper.ts';
 import { buildOperatorImage, runInWorkspace } from './node/workspace.ts';
 
 /**
@@ -26,6 +27,7 @@ const SCENARIOS = [
     what: 'the example does not break a node that already audits',
     run: patchAuditingNode,
   },
+  { name: 'shipper', what: "the shipper's Pod loses no event of standard output", run: shipLogs },
 ];
 
 const names = SCENARIOS.map(({ name }) => name);

@@ -3,24 +3,22 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureBundle, PROGRAM } from '../../tools/demo/bundle.ts';
-import { buildOtel } from '../collectors/ask.ts';
 import { Reader } from '../support/reader.ts';
 import { SKIPPED_EXIT_STATUS } from './checks.ts';
 import { startNode, type Node } from './stores/node.ts';
-import { CHART, PROGRAMS, Store } from './stores/programs.ts';
+import { PROGRAMS, Store } from './stores/programs.ts';
 import { Scenario } from './stores/scenario.ts';
 
 /** Ships the logs of real API servers to the real Loki and VictoriaLogs, as docs/shipping.md says: `node test/long/stores.ts`. */
-const missing = [CHART, ...['loki', 'logcli', 'victoria-logs'].map((name) => join(PROGRAMS, name))].filter(
-  (path) => !existsSync(path),
-);
+const missing = ['loki', 'logcli', 'victoria-logs']
+  .map((name) => join(PROGRAMS, name))
+  .filter((path) => !existsSync(path));
 if (missing.length > 0) {
   console.log(`Skipped: cannot find ${missing.join(', ')}. See test/long/stores/README.md.`);
   process.exit(SKIPPED_EXIT_STATUS);
 }
 
 await ensureBundle();
-const program = await buildOtel();
 const dir = mkdtempSync(join(tmpdir(), 'audit-policy-stores-'));
 const policy = join(dir, 'policy.yaml');
 writeFileSync(policy, execFileSync(process.execPath, [PROGRAM, 'generate', 'baseline']));
@@ -29,16 +27,15 @@ for (const node of ['node-1', 'node-2', 'node-3'])
   nodes.push(await startNode({ cluster: 'edge-1', node, root: join(dir, node) }, policy));
 const stores = [await Store.prepare('VictoriaLogs', dir), await Store.prepare('Loki', dir)];
 const reader = await Reader.start(nodes[0]!.server.kubeconfig);
-const scenario = new Scenario({ program, reader }, stores, nodes);
+const scenario = new Scenario(reader, stores, nodes);
 try {
   for (const step of [
     'surviveOutage',
     'findTestRequest',
     'shipBacklog',
     'shortenEveryField',
-    'keepFilter',
     'correctAddress',
-    'noticeWrongPort',
+    'passRefusedEvent',
     'runQueries',
     'followAlikeFiles',
   ] as const) {

@@ -61,7 +61,7 @@ export class OtlpStore {
   url = '';
   close = (): void => undefined;
 
-  static async start(tls?: ServerOptions): Promise<OtlpStore> {
+  static async start(tls?: ServerOptions, host = '127.0.0.1'): Promise<OtlpStore> {
     const store = new OtlpStore();
     const listener: RequestListener = (request, response) => {
       buffer(request).then(
@@ -81,8 +81,8 @@ export class OtlpStore {
       );
     };
     const server = tls ? createTlsServer(tls, listener) : createServer(listener);
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    store.url = `${tls ? 'https' : 'http'}://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    await once(server.listen(0, host), 'listening');
+    store.url = `${tls ? 'https' : 'http'}://${host}:${(server.address() as AddressInfo).port}`;
     store.close = () => server.close().closeAllConnections();
     return store;
   }

@@ -5,7 +5,7 @@ import { readStoreCommands } from '../../collectors/examples.ts';
 import { assertShortened, TRUNCATED } from '../../collectors/large-events.ts';
 import { eventually } from '../../support/eventually.ts';
 import { dig } from '../../support/json.ts';
-import type { Place } from './collector.ts';
+import type { Place } from './node.ts';
 import type { Store, StoredEvent } from './programs.ts';
 
 export const MAX_EVENT_BYTES = { VictoriaLogs: 1_900_000, Loki: 250_000 };

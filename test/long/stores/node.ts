@@ -5,9 +5,15 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../../support/api.ts';
-import type { Place } from './collector.ts';
 
 export const LOG_FOLDER = '/var/log/audit-policy-operator';
+
+/** Where a shipper runs. It reads the log folders below `root`. */
+export interface Place {
+  cluster: string;
+  node: string;
+  root: string;
+}
 
 export interface Node extends Place {
   server: ControlPlane;

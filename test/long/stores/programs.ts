@@ -10,7 +10,6 @@ import { eventually } from '../../support/eventually.ts';
 import { asArray, dig } from '../../support/json.ts';
 
 export const PROGRAMS = process.env.AUDIT_POLICY_TEST_STORES ?? '';
-export const CHART = join(process.env.AUDIT_POLICY_TEST_COLLECTOR ?? '', 'opentelemetry-collector');
 
 export type StoreName = 'VictoriaLogs' | 'Loki';
 

@@ -95,7 +95,7 @@ test('every event fits the smallest limit', () => {
 
 test('a line above the limit for memory loses only its bodies', () => {
   const line = buildEvent('huge', {
-    responseObject: { items: Array(MAX_LINE_BYTES / 800).fill({ a: 'a'.repeat(999) }) },
+    responseObject: { items: Array(MAX_LINE_BYTES / 1024 + 9000).fill({ a: 'a'.repeat(999) }) },
   });
   const read = decode(Buffer.from(`${line}\n`), 2 ** 23, false).toString();
   expect(read.length).toBeLessThan(line.length);
