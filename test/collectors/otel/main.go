@@ -13,8 +13,9 @@ import (
 	"log"
 	"os"
 
+	"github.com/open-telemetry/opentelemetry-collector-contrib/connector/failoverconnector"
 	"github.com/open-telemetry/opentelemetry-collector-contrib/exporter/fileexporter"
-	"github.com/open-telemetry/opentelemetry-collector-contrib/extension/healthcheckextension"
+	"github.com/open-telemetry/opentelemetry-collector-contrib/extension/bearertokenauthextension"
 	"github.com/open-telemetry/opentelemetry-collector-contrib/extension/storage/filestorage"
 	"github.com/open-telemetry/opentelemetry-collector-contrib/processor/filterprocessor"
 	"github.com/open-telemetry/opentelemetry-collector-contrib/processor/transformprocessor"
@@ -39,6 +40,7 @@ import (
 	"go.opentelemetry.io/collector/processor"
 	"go.opentelemetry.io/collector/processor/processortest"
 	"go.opentelemetry.io/collector/receiver"
+	"go.opentelemetry.io/collector/receiver/otlpreceiver"
 	"go.opentelemetry.io/collector/service/telemetry"
 	"go.opentelemetry.io/collector/service/telemetry/otelconftelemetry"
 )
@@ -62,11 +64,11 @@ func (factory quietTelemetry) CreateDefaultConfig() component.Config {
 
 func factories() (otelcol.Factories, error) {
 	return otelcol.Factories{
-		Receivers:  must(otelcol.MakeFactoryMap[receiver.Factory](filelogreceiver.NewFactory())),
+		Receivers:  must(otelcol.MakeFactoryMap[receiver.Factory](filelogreceiver.NewFactory(), otlpreceiver.NewFactory())),
 		Processors: must(otelcol.MakeFactoryMap[processor.Factory](transformprocessor.NewFactory(), filterprocessor.NewFactory())),
 		Exporters:  must(otelcol.MakeFactoryMap[exporter.Factory](fileexporter.NewFactory(), otlphttpexporter.NewFactory())),
-		Extensions: must(otelcol.MakeFactoryMap[extension.Factory](filestorage.NewFactory(), healthcheckextension.NewFactory())),
-		Connectors: must(otelcol.MakeFactoryMap[connector.Factory](forwardconnector.NewFactory())),
+		Extensions: must(otelcol.MakeFactoryMap[extension.Factory](filestorage.NewFactory(), bearertokenauthextension.NewFactory())),
+		Connectors: must(otelcol.MakeFactoryMap[connector.Factory](failoverconnector.NewFactory(), forwardconnector.NewFactory())),
 		Telemetry:  quietTelemetry{otelconftelemetry.NewFactory()},
 	}, nil
 }
