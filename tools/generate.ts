@@ -6,11 +6,11 @@ import { chartCrds } from './generate/chart-crds.ts';
 import { renderChartReadme } from './generate/chart-readme.ts';
 import { renderCliPage } from './generate/cli.ts';
 import { clusterTemplates } from './generate/cluster-templates.ts';
+import { collectorExamples } from './generate/collector-examples.ts';
 import { renderConditionsPage } from './generate/conditions.ts';
 import { renderDetectionsPage } from './generate/detections.ts';
 import { renderErrorsPage } from './generate/errors.ts';
 import { renderEventsPage } from './generate/events.ts';
-import { renderCollectorFleet, renderLokiFleet } from './generate/collector-fleet.ts';
 import { examplePolicies } from './generate/example-policies.ts';
 import { renderGatesPage } from './generate/gates.ts';
 import { renderMetricsPage } from './generate/metrics.ts';
@@ -39,9 +39,8 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   'docs/reference/presets.md': renderPresetsPage,
   'docs/reference/metrics.md': renderMetricsPage,
   'docs/reference/reports.md': renderReportsPage,
+  ...collectorExamples,
   ...examplePolicies,
-  'examples/collectors/otel-fleet.yaml': renderCollectorFleet,
-  'examples/collectors/loki-fleet.yaml': renderLokiFleet,
   ...policySchemas,
   'src/operator/plan/gates.md': renderGatesPage,
   'src/operator/plan/records.md': renderRecordsPage,

@@ -8,13 +8,8 @@ export function readExample(name: string, root = ''): unknown {
   return parse(text.replaceAll(/(\/hostfs)?\/(var|etc)\//g, (path) => root + path));
 }
 
-/** The environment that the examples' comments and the collector's chart provide. */
-export const COLLECTOR_ENV = {
-  CLUSTER: 'edge-1',
-  NODE_NAME: 'node-1',
-  OTEL_K8S_NODE_NAME: 'node-1',
-  MY_POD_IP: '127.0.0.1',
-};
+/** The environment that the examples' comments ask for. */
+export const COLLECTOR_ENV = { CLUSTER: 'edge-1', OTEL_K8S_NODE_NAME: 'node-1' };
 
 /** Returns the settings that the kof example gives to the collector on each node. */
 export function readKofConfig(root = ''): unknown {
@@ -30,17 +25,6 @@ export function readKofConfig(root = ''): unknown {
 
 export const readKofReceiver = (root = ''): unknown =>
   dig(readKofConfig(root), 'receivers', 'filelog/k8s_audit');
-
-/** Returns the DaemonSet's configuration, as the collector's chart renders it for the cluster `edge-1`. */
-export function readDaemonSetConfig(root = ''): unknown {
-  const values = readExample('otel-daemonset-values', root);
-  return JSON.parse(
-    JSON.stringify(dig(values, 'alternateConfig'))
-      .replace(/\{\{[^}]*cluster \}\}/, 'edge-1')
-      .replace(/\{\{[^}]*store \}\}/, 'https://logs.example/insert/opentelemetry')
-      .replaceAll(/\{\{[^}]*maxEventBytes \}\}/g, String(dig(values, 'global', 'maxEventBytes'))),
-  );
-}
 
 /** Returns a name that kube-apiserver gives to a log when it rotates the log. */
 export const toRotatedPath = (path: string): string => path.replace(/\.log$/, '-2026-12-01T10-00-00.000.log');

@@ -8,8 +8,7 @@ import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
-import { COLLECTOR_ENV } from './examples.ts';
-import { RunningExample, type Prepare } from './running.ts';
+import { RunningExample, type ReadConfig } from './running.ts';
 
 const PER_SECOND = 20;
 const POLICY = {
@@ -26,7 +25,8 @@ const listNumbers = (text: string) =>
  * Afterwards, each store must have every request once, with its cluster and node.
  */
 export async function assertSurvivesOutage(
-  examples: Record<string, Prepare>,
+  program: string,
+  examples: Record<string, ReadConfig>,
   log: string,
   seconds: number,
 ): Promise<void> {
@@ -37,9 +37,9 @@ export async function assertSurvivesOutage(
   const extraArgs = [`--audit-log-path=${root}${log}`, '--audit-log-maxsize=1'];
   const server = await startControlPlane({ auditPolicyFile, extraArgs });
   const api = await apiFromKubeconfig(server.kubeconfig);
-  const runs = Object.entries(examples).map(([name, prepare]) => ({
+  const runs = Object.entries(examples).map(([name, readConfig]) => ({
     name,
-    prepare,
+    readConfig,
     example: new RunningExample(),
   }));
   let sent = 0;
@@ -50,29 +50,18 @@ export async function assertSurvivesOutage(
         api.raw('GET', `/api/v1/namespaces/numbered/secrets/number-${sent++}`),
       ]);
   };
-  const sendFor = (duration: number, end = Date.now() + duration * 1000) => sendUntil(() => Date.now() > end);
   try {
-    for (const [index, { example, name, prepare }] of runs.entries()) {
-      await example.prepare(prepare, root, join(root, `state-${index}`));
-      // The chart asks for the name of the DaemonSet's cluster.
-      if (name !== 'otel-daemonset-values') {
-        const status = await Promise.race([
-          example.run({ ...COLLECTOR_ENV, CLUSTER: undefined }),
-          sleep(20_000),
-        ]);
-        assert.ok(status, `${name} starts without the name of its cluster`);
-      }
+    for (const [index, { example, readConfig }] of runs.entries()) {
+      await example.prepare(program, readConfig(root), join(root, `state-${index}`));
       void example.run();
     }
     await sendUntil(() => runs.every(({ example }) => example.stored.length > 0) || sent > 60 * PER_SECOND);
-    for (const { example } of runs) example.isStoreDown = true;
+    for (const { example } of runs) example.status = 503;
     const end = Date.now() + seconds * 1000;
     await sendUntil(() => readdirSync(dirname(root + log)).length > 1);
-    // Fluent Bit loses the rest of a file that rotates while it is stopped, so the restart keeps its distance.
-    await sendFor(15);
     const restarts = runs.map(({ example }) => example.stop().then(() => void example.run()));
     await Promise.all([...restarts, sendUntil(() => Date.now() > end)]);
-    for (const { example } of runs) example.isStoreDown = false;
+    for (const { example } of runs) example.status = 200;
 
     const metrics = String((await api.raw('GET', '/metrics')).body);
     assert.equal(Number(/^apiserver_audit_event_total (\d+)/m.exec(metrics)?.[1]), sent);

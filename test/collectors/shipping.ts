@@ -28,7 +28,8 @@ function buildArguments(readReceiver: ReadReceiver, root: string, output: string
   mkdirSync(String(dig(example, 'extensions', 'file_storage', 'directory')), { recursive: true });
   example.receivers = { file_log: readReceiver(root) };
   example.exporters = { file: { path: output, append: true, flush_interval: '100ms' } };
-  asRecord(dig(example, 'service', 'pipelines', 'logs'), 'pipeline').exporters = ['file'];
+  const logs = asRecord(dig(example, 'service', 'pipelines', 'logs'), 'pipeline');
+  asRecord(example.service, 'service').pipelines = { logs: { ...logs, exporters: ['file'] } };
   return [JSON.stringify(example), renderCollectorConfig(POLICY, 'otel')].map(
     (text) => `--config=yaml:${text}`,
   );

@@ -1,73 +1,107 @@
+import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.ts';
 import { buildOtel } from '../collectors/ask.ts';
-import { COLLECTOR_ENV, readDaemonSetConfig, readExample, readKofReceiver } from '../collectors/examples.ts';
+import { COLLECTOR_ENV, readExample, readKofReceiver } from '../collectors/examples.ts';
+import { assertGatewayLosesNothing } from '../collectors/gateway.ts';
 import { renderInjectedLogPath } from '../collectors/injected-log-path.ts';
 import { assertKofExtractsFields } from '../collectors/kof-fields.ts';
 import { assertSurvivesOutage } from '../collectors/outage.ts';
+import {
+  readAksPipeline,
+  readEksPipeline,
+  readFilePipeline,
+  readKofPipeline,
+} from '../collectors/pipelines.ts';
 import { EVERY_CONDITION } from '../collectors/policy.ts';
-import { listOtelExamples, prepareFluentBit } from '../collectors/running.ts';
+import {
+  assertFitsLoki,
+  assertShipsPaddedEvents,
+  assertSurvivesRejections,
+  type Subject,
+} from '../collectors/rejections.ts';
+import type { ReadConfig } from '../collectors/running.ts';
 import { assertShipsLogs, type ReadReceiver } from '../collectors/shipping.ts';
 import { dig } from '../support/json.ts';
 import { AUDIT_LOG } from './node/audit-log.ts';
 
 /**
- * Runs examples/collectors with a real OpenTelemetry Collector, and with Fluent Bit if it is on the PATH:
- * `node test/long/collector-examples.ts [--outage SECONDS]`. The test collector has no AWS or Azure receivers, so those examples are only
- * validated, with `file_log` in their place.
+ * Runs examples/collectors with a real OpenTelemetry Collector: `node test/long/collector-examples.ts [--only PART] [--outage SECONDS]`.
+ * The examples for EKS and AKS run behind a file receiver, and the example for kof without kof's chart.
  */
-interface Configuration {
-  extensions: { file_storage: { directory: string } };
-  receivers: Record<string, unknown>;
-  service: { pipelines: { logs: { receivers: string[] } } };
+const STANDALONE = {
+  'otel-file': readFilePipeline,
+  'otel-eks': readEksPipeline,
+  'otel-aks': readAksPipeline,
+};
+const ALL = { ...STANDALONE, kof: readKofPipeline };
+
+function checkValidity(): void {
+  for (const [name, readConfig] of Object.entries(STANDALONE)) {
+    const configs = [
+      JSON.stringify(readConfig('')),
+      renderCollectorConfig(EVERY_CONDITION, 'otel'),
+      JSON.stringify({ extensions: { file_storage: { directory: tmpdir() } } }),
+    ].map((text) => `--config=yaml:${text}`);
+    const validate = (env: NodeJS.ProcessEnv) =>
+      spawnSync(program, ['validate', ...configs], { env, encoding: 'utf8' });
+    const { status, stderr } = validate(COLLECTOR_ENV);
+    assert.equal(status, 0, `${name}: ${stderr}`);
+    assert.notEqual(validate({ ...COLLECTOR_ENV, CLUSTER: undefined }).status, 0);
+    console.log(`${name}: valid, but only with the name of its cluster`);
+  }
 }
 
-// A default queue is full after 200 seconds, and its retries end after 300.
-const { outage } = new Command()
-  .option('--outage <seconds>', 'how long the store is down', Number, 330)
-  .parse()
-  .opts<{ outage: number }>();
-const program = await buildOtel();
-for (const name of ['otel-aks', 'otel-eks']) {
-  const configuration = readExample(name) as Configuration;
-  configuration.extensions.file_storage.directory = tmpdir();
-  configuration.receivers = { file_log: { include: ['audit.log'] } };
-  configuration.service.pipelines.logs.receivers = ['file_log'];
-  const configs = [JSON.stringify(configuration), renderCollectorConfig(EVERY_CONDITION, 'otel')].map(
-    (text) => `--config=yaml:${text}`,
-  );
-  const isValid = (env: NodeJS.ProcessEnv) =>
-    spawnSync(program, ['validate', ...configs], { env }).status === 0;
-  const isRight = isValid(COLLECTOR_ENV) && !isValid({});
-  console.log(`${name}: ${isRight ? 'valid, but only with the name of its cluster' : 'WRONG'}`);
-  if (!isRight) process.exitCode = 1;
-}
-
-const injectedLog = await renderInjectedLogPath();
-
-async function checkShipping(
-  name: string,
-  readReceiver: ReadReceiver,
-  logs = [injectedLog, AUDIT_LOG],
-): Promise<void> {
+async function checkShipping(name: string, readReceiver: ReadReceiver, logs: string[]): Promise<void> {
   await assertShipsLogs(program, readReceiver, logs);
   await assertShipsLogs(program, readReceiver, logs.toReversed());
   console.log(`${name}: ships ${logs.join(' and ')}`);
 }
 
-await checkShipping('otel-file', (root) => dig(readExample('otel-file', root), 'receivers', 'file_log'));
-await checkShipping('otel-daemonset-values', (root) =>
-  dig(readDaemonSetConfig(root), 'receivers', 'file_log'),
-);
-await checkShipping("kof's receiver", readKofReceiver, [`/hostfs${injectedLog}`, AUDIT_LOG]);
-await assertKofExtractsFields(program, injectedLog);
+async function checkFolders(): Promise<void> {
+  const injectedLog = await renderInjectedLogPath();
+  const readReceiver = (root: string) => dig(readExample('otel-file', root), 'receivers', 'file_log');
+  await checkShipping('otel-file', readReceiver, [injectedLog, AUDIT_LOG]);
+  await checkShipping("kof's receiver", readKofReceiver, [`/hostfs${injectedLog}`, AUDIT_LOG]);
+  await assertKofExtractsFields(program, injectedLog);
+}
 
-const hasFluentBit = spawnSync('fluent-bit', ['--version']).status === 0;
-if (!hasFluentBit) console.log('fluent-bit: not run, because it is not on the PATH');
-await assertSurvivesOutage(
-  { ...listOtelExamples(program), ...(hasFluentBit && { 'fluent-bit': prepareFluentBit }) },
-  AUDIT_LOG,
-  outage,
-);
+async function checkEach(
+  examples: Record<string, ReadConfig>,
+  check: (subject: Subject) => Promise<void>,
+  result: string,
+): Promise<void> {
+  await Promise.all(
+    Object.entries(examples).map(async ([name, readConfig]) => {
+      await check({ program, readConfig, log: AUDIT_LOG }).catch((cause: unknown) => {
+        throw new Error(`${name}: expected that it ${result}`, { cause });
+      });
+      console.log(`${name}: ${result}`);
+    }),
+  );
+}
+
+const PARTS: Record<string, () => Promise<void> | void> = {
+  validity: checkValidity,
+  folders: checkFolders,
+  padded: () => checkEach(ALL, assertShipsPaddedEvents, 'ships padded requests'),
+  loki: () => checkEach(STANDALONE, assertFitsLoki, "meets Loki's limits, also for queued events"),
+  rejections: () => checkEach(ALL, assertSurvivesRejections, 'loses no event to rejections and restarts'),
+  async gateway() {
+    await assertGatewayLosesNothing(program, AUDIT_LOG);
+    console.log('otel-gateway: filters the events of ship, and loses none to rejections and a restart');
+  },
+  outage: () =>
+    assertSurvivesOutage(program, { 'otel-file': readFilePipeline, kof: readKofPipeline }, AUDIT_LOG, outage),
+};
+
+// A default queue is full after 200 seconds, and its retries end after 300.
+const { only, outage } = new Command()
+  .addOption(new Option('--only <part>', 'run only this part').choices(Object.keys(PARTS)))
+  .option('--outage <seconds>', 'how long the store is down', Number, 330)
+  .parse()
+  .opts<{ only?: string; outage: number }>();
+const program = await buildOtel();
+for (const [name, check] of Object.entries(PARTS)) if (name === (only ?? name)) await check();

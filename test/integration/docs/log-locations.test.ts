@@ -14,7 +14,6 @@ import { readShellBlock } from '../../support/shown-commands.ts';
 const GUIDE = readFileSync('docs/shipping.md', 'utf8');
 const POLICY = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n  - level: Metadata\n';
 const INFRASTRUCTURE = { apiVersion: 'infrastructure.cluster.x-k8s.io/v1beta2', kind: 'Infra', name: 'i' };
-const DAEMON_SET = readExample('otel-daemonset-values');
 
 let bench: ChartBench;
 beforeAll(async () => {
@@ -70,7 +69,6 @@ describe.each([
 
   test.each([
     ['otel-file', dig(readExample('otel-file'), 'receivers', 'file_log')],
-    ['otel-daemonset-values', dig(DAEMON_SET, 'alternateConfig', 'receivers', 'file_log')],
     ['vector', dig(readExample('vector'), 'sources', 'audit')],
   ])('%s reads the file and its rotated files', (_name, input) => {
     expect([path, toRotatedPath(path)].map((file) => countMatches(dig(input, 'include'), file))).toEqual([
@@ -80,18 +78,6 @@ describe.each([
 
   test('kof reads the file and its rotated files through one mount', () => {
     expect([path, toRotatedPath(path)].map(countKofMatches)).toEqual([1, 1]);
-  });
-
-  test('the DaemonSet mounts the folder, even on a node where the folder is missing', () => {
-    const folder = posix.dirname(path);
-    const mount = asArray(dig(DAEMON_SET, 'extraVolumeMounts'), 'mounts').find(
-      (each) => dig(each, 'mountPath') === folder,
-    );
-    expect(mount).toHaveProperty('readOnly', true);
-    expect(dig(DAEMON_SET, 'extraVolumes')).toContainEqual({
-      name: dig(mount, 'name'),
-      hostPath: { path: folder, type: 'DirectoryOrCreate' },
-    });
   });
 
   test('the shipping guide has a command that saves the file', () => {

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { renderCollectorConfig } from '../../../src/logs/collectors/collector-text.ts';
-import { readDaemonSetConfig } from '../../collectors/examples.ts';
+import { readKofConfig } from '../../collectors/examples.ts';
 import { dig } from '../../support/json.ts';
 
 const FILES = globSync('examples/collectors/*.yaml');
@@ -16,13 +16,12 @@ test.each(FILES)('%s is valid YAML, and the guide links to it', (path) => {
 
 test.each([
   ['otel-file', 'file_log', ['transform/origin', ...FILTER, 'transform/shorten']],
-  ['otel-daemonset-values', 'file_log', undefined],
-  ['otel-eks', 'awscloudwatch', ['transform/origin', ...FILTER]],
-  ['otel-aks', 'azure_event_hub', ['transform/origin', 'transform/aks', ...FILTER]],
+  ['otel-eks', 'awscloudwatch', ['transform/origin', ...FILTER, 'transform/shorten']],
+  ['otel-aks', 'azure_event_hub', ['transform/origin', 'transform/aks', ...FILTER, 'transform/shorten']],
 ])(
   '%s persists its read position and its queue, and does not copy log fields before or after filtering',
   (name, receiver, processors) => {
-    const configuration = dig(read(name), 'alternateConfig') ?? read(name);
+    const configuration = read(name);
     expect(dig(configuration, 'receivers', receiver)).toMatchObject({ storage: 'file_storage' });
     expect(dig(configuration, 'receivers', receiver)).not.toHaveProperty('operators');
     expect(dig(configuration, 'service', 'pipelines', 'logs', 'processors')).toEqual(processors);
@@ -33,24 +32,39 @@ test.each([
   },
 );
 
-test("Loki's values set no list that holds the user's filter or token", () => {
-  expect(read('otel-loki-values')).not.toHaveProperty('alternateConfig.service.pipelines.logs');
-  expect(read('otel-loki-values')).not.toHaveProperty('extraEnvs');
+test.each(['otel-eks', 'otel-aks'])('%s queues and retries events as otel-file does', (name) => {
+  for (const path of [
+    ['receivers', 'otlp/retry'],
+    ['processors', 'transform/arrival'],
+    ['connectors'],
+    ['exporters'],
+    ['service', 'pipelines', 'logs/retry'],
+    ['service', 'pipelines', 'logs/store'],
+  ])
+    expect(dig(read(name), ...path) ?? 'missing').toEqual(dig(read('otel-file'), ...path));
 });
 
-// The long test `stores` runs only the DaemonSet's copy.
-test('otel-file shortens and batches events as the DaemonSet does', () => {
-  const file: unknown = JSON.parse(
-    JSON.stringify(read('otel-file')).replaceAll(/\$\{env:MAX_EVENT_BYTES:-(\d+)\}/g, '$1'),
-  );
-  for (const path of [
-    ['receivers', 'file_log', 'max_log_size_behavior'],
-    ['receivers', 'file_log', 'ordering_criteria'],
-    ['receivers', 'file_log', 'on_truncate'],
-    ['processors', 'transform/shorten'],
-    ['exporters', 'otlp_http', 'sending_queue'],
-  ])
-    expect(dig(file, ...path) ?? 'missing').toEqual(dig(readDaemonSetConfig(), ...path));
+test.each([
+  ['otel-file', dig(read('otel-file'), 'receivers', 'otlp/retry')],
+  ['kof', dig(readKofConfig(), 'receivers', 'otlp/audit-retry')],
+])('%s receives its own queue only on loopback', (_, receiver) => {
+  expect(receiver).toEqual({ protocols: { http: { endpoint: '127.0.0.1:24318' } } });
+});
+
+test('the gateway has no queue and no batch processor, so it reports success only after the store', () => {
+  const gateway = read('otel-gateway');
+  expect(dig(gateway, 'service', 'pipelines')).toEqual({
+    logs: { receivers: ['otlp'], processors: [...FILTER, 'transform/shorten'], exporters: ['otlp_http/store'] },
+  });
+  expect(dig(gateway, 'exporters', 'otlp_http/store')).toMatchObject({
+    sending_queue: { enabled: false },
+    retry_on_failure: { enabled: false },
+  });
+});
+
+test('the examples for Fluent Bit and Vector have no output, because their outputs drop rejected events', () => {
+  expect(read('fluent-bit')).not.toHaveProperty('pipeline.outputs');
+  expect(read('vector')).not.toHaveProperty('sinks');
 });
 
 test('the EKS receiver sets a start time, and the AKS receiver populates the log body', () => {
@@ -58,14 +72,16 @@ test('the EKS receiver sets a start time, and the AKS receiver populates the log
   expect(read('otel-aks')).toHaveProperty('receivers.azure_event_hub.apply_semantic_conventions', true);
 });
 
-test('the kof example copies audit fields only after filtering', () => {
-  const [values] = Object.values(
-    dig(read('kof-cluster-deployment'), 'spec', 'config', 'clusterAnnotations') as object,
-  ) as string[];
-  const config = dig(parse(values!), 'opentelemetry-kube-stack', 'collectors', 'daemon', 'config');
-  expect((dig(config, 'service', 'pipelines', 'logs', 'processors') as string[]).join()).toContain(
-    [...FILTER, 'transform/audit', 'transform/injected-audit'].join(),
+test('the kof example copies audit fields only after filtering and shortening', () => {
+  expect((dig(readKofConfig(), 'service', 'pipelines', 'logs', 'processors') as string[]).join()).toContain(
+    [...FILTER, 'transform/shorten', 'transform/audit', 'transform/injected-audit'].join(),
   );
+});
+
+test("the kof example shortens none of kof's other logs", () => {
+  const groups = dig(readKofConfig(), 'processors', 'transform/shorten', 'log_statements') as unknown[];
+  for (const group of groups)
+    expect(dig(group, 'conditions')).toEqual([expect.stringContaining('["log_type"] == "k8s_audit" and ')]);
 });
 
 test('the Fluent Bit filter sets the options that its script requires', () => {
@@ -79,25 +95,13 @@ test('the Fluent Bit filter sets the options that its script requires', () => {
 test.each([
   ['fluent-bit', 'pipeline.inputs.0.buffer_max_size', '128M'],
   ['otel-file', 'receivers.file_log.max_log_size', '128MiB'],
-  ['otel-daemonset-values', 'alternateConfig.receivers.file_log.max_log_size', '128MiB'],
   ['vector', 'sources.audit.max_line_bytes', 128 * 2 ** 20],
 ])('%s reads lines of up to 128 MiB', (name, path, limit) => {
   expect(read(name)).toHaveProperty(path, limit);
 });
 
 test('the kof example reads lines of up to 128 MiB', () => {
-  const [values] = Object.values(
-    dig(read('kof-cluster-deployment'), 'spec', 'config', 'clusterAnnotations') as object,
-  ) as string[];
-  const receivers = dig(
-    parse(values!),
-    'opentelemetry-kube-stack',
-    'collectors',
-    'daemon',
-    'config',
-    'receivers',
-  );
-  expect(receivers).toMatchObject({ 'filelog/k8s_audit': { max_log_size: '128MiB' } });
+  expect(dig(readKofConfig(), 'receivers', 'filelog/k8s_audit')).toMatchObject({ max_log_size: '128MiB' });
 });
 
 test('Fluent Bit skips overlong lines, and looks for new files every 5 seconds', () => {
