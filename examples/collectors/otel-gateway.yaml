@@ -11,8 +11,7 @@ receivers:
         # Unfiltered events can contain credentials, and anybody who can send events can forge them.
         tls: { cert_file: /etc/otelcol/tls.crt, key_file: /etc/otelcol/tls.key, reload_interval: 1h }
         auth: { authenticator: bearertokenauth }
-        # Keep this below the store's limit for a request, which is 4 MiB for Loki. `ship` halves a batch that this receiver
-        # rejects, but a store's 413 reaches `ship` as 500.
+        # `ship` halves a batch above this size. Keep it below the store's limit for a request, which is 4 MiB for Loki.
         max_request_body_size: 4000000
 processors:
   transform/shorten: # A store drops an event above its size limit, so that padding would hide a request. Generated from otel-file.yaml.
@@ -52,6 +51,10 @@ processors:
           - 'set(log.cache["sourceIPs"], [log.cache["sourceIPs"][Len(log.cache["sourceIPs"]) - 1]]) where Len(String(log.cache["sourceIPs"])) > 20000'
           - 'set(log.body, String(log.cache)) where log.cache["auditID"] != nil'
           - 'set(log.body, Substring(log.body, 0, 100000)) where Len(log.body) > ${env:MAX_EVENT_BYTES:-1900000}'
+# The connector turns every error of the store into 503. A batch that the filter empties always succeeds, so after a 400,
+# `ship` would conclude that the store works, and set valid events aside. The Collector's log has the store's own answer.
+connectors:
+  failover: { priority_levels: [[logs/store]], retry_interval: 1s, sending_queue: { enabled: false } }
 exporters:
   otlp_http/store:
     endpoint: https://logs.example/insert/opentelemetry # Change: your store. This path is that of VictoriaLogs.
@@ -66,4 +69,7 @@ service:
     logs:
       receivers: [otlp]
       processors: [transform/audit-policy, filter/audit-policy, transform/shorten]
+      exporters: [failover]
+    logs/store:
+      receivers: [failover]
       exporters: [otlp_http/store]

@@ -50,7 +50,7 @@ function startShip(root: string, log: string, address: string): () => Promise<un
   return () => (child.kill(), closed);
 }
 
-/** Asserts that the gateway needs TLS and a listed token, and passes on the store's errors. */
+/** Asserts that the gateway needs TLS and a listed token, and reports each error of the store as 503, for which `ship` blames no event. */
 async function assertAnswers({ example }: Shipment, ca: string): Promise<void> {
   const dispatcher = new Agent({ connect: { ca } });
   async function post(token: string | undefined, scheme = 'https', line = 'no event'): Promise<number> {
@@ -76,7 +76,13 @@ async function assertAnswers({ example }: Shipment, ca: string): Promise<void> {
     assert.equal(example.answers.length, 1, 'an invalid request has reached the store');
     for (const status of [400, 401, 403, 404, 413, 429, 500]) {
       example.status = status;
-      assert.equal(await post(TOKEN), status === 413 ? 500 : status);
+      // After an error, the connector asks the store only once per second.
+      const answers = new Set<number>();
+      await eventually(async () => {
+        answers.add(await post(TOKEN));
+        assert.equal(example.answers.at(-1), status);
+      }, PATIENCE);
+      assert.deepEqual([...answers], [503]);
     }
   } finally {
     await dispatcher.close();

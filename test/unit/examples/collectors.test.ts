@@ -54,8 +54,10 @@ test.each([
 test('the gateway has no queue and no batch processor, so it reports success only after the store', () => {
   const gateway = read('otel-gateway');
   expect(dig(gateway, 'service', 'pipelines')).toEqual({
-    logs: { receivers: ['otlp'], processors: [...FILTER, 'transform/shorten'], exporters: ['otlp_http/store'] },
+    logs: { receivers: ['otlp'], processors: [...FILTER, 'transform/shorten'], exporters: ['failover'] },
+    'logs/store': { receivers: ['failover'], exporters: ['otlp_http/store'] },
   });
+  expect(gateway).toHaveProperty('connectors.failover.sending_queue', { enabled: false });
   expect(dig(gateway, 'exporters', 'otlp_http/store')).toMatchObject({
     sending_queue: { enabled: false },
     retry_on_failure: { enabled: false },
