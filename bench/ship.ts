@@ -77,7 +77,7 @@ export async function* benchShip(): AsyncGenerator<string> {
         );
       yield `${((text.length * files) / 1e6).toFixed(0)} MB ${hasBodies ? 'with' : 'without'} bodies\n`;
       for (const [name, prepare] of Object.entries(shippers)) {
-        const runs = [];
+        const runs: Awaited<ReturnType<typeof measure>>[] = [];
         for (let run = 0; run < RUNS; run++)
           runs.push(await measure(prepare, logs, lines.length * files, run === 0 && files > 1));
         const median = (key: 'seconds' | 'mebibytes') =>

@@ -95,11 +95,11 @@ export class Copier {
       onDamage: (error) =>
         logger.error({ log: path, err: error }, 'skipped the rest of a damaged compressed file'),
     };
-    if (log) return await reader.copy(log.paths, log.list, sink);
+    const { paths, list } = log ?? { paths: [], list: () => findLogs(dirname(path), node).get(path) ?? [] };
     // During a rotation, a log can have no file for a moment.
-    const list = (): string[] => findLogs(dirname(path), node).get(path) ?? [];
-    if (list().length > 0) return;
-    await reader.copy([], list, sink);
+    if (!log && list().length > 0) return;
+    await reader.copy(paths, list, sink);
+    if (log) return;
     reader.close();
     this.#readers.delete(path);
     state.logs.delete(path);

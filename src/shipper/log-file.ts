@@ -69,7 +69,10 @@ export class LogFile {
   }
 
   async *#readFrom(start: number, onDamage: (error: unknown) => void): AsyncGenerator<Buffer> {
-    if (!this.#isCompressed) return yield* this.#readRaw(start, () => sharedBuffer);
+    if (!this.#isCompressed) {
+      yield* this.#readRaw(start, () => sharedBuffer);
+      return;
+    }
     const input = Readable.from(
       this.#readRaw(0, () => Buffer.allocUnsafe(CHUNK_BYTES)),
       { objectMode: false },

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { parse, parseAllDocuments } from 'yaml';
+import { parse } from 'yaml';
 import { dig } from '../support/json.ts';
 
 /** Parses a file of examples/collectors. With `root`, its paths in /var and /etc move below that folder. */
@@ -28,13 +28,6 @@ export const readKofReceiver = (root = ''): unknown =>
 
 /** Returns a name that kube-apiserver gives to a log when it rotates the log. */
 export const toRotatedPath = (path: string): string => path.replace(/\.log$/, '-2026-12-01T10-00-00.000.log');
-
-/** Returns the collector's configuration in the manifests of its chart. */
-export function readRenderedConfig(manifests: string): unknown {
-  const objects = parseAllDocuments(manifests).map((document) => document.toJS() as unknown);
-  const configMap = objects.find((each) => dig(each, 'kind') === 'ConfigMap');
-  return parse(String(dig(configMap, 'data', 'relay')));
-}
 
 /** Returns the lines that the shipping guide prints for a store, in the first code block below a heading. */
 export function readStoreCommands(heading: string, store: 'VictoriaLogs' | 'Loki'): string {

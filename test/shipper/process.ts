@@ -9,8 +9,8 @@ import { eventually } from '../support/eventually.ts';
 import { asArray, dig } from '../support/json.ts';
 
 export const readManifests = (name: string): unknown[] =>
-  parseAllDocuments(readFileSync(`examples/shipper/${name}.yaml`, 'utf8')).map((each): unknown =>
-    each.toJS(),
+  parseAllDocuments(readFileSync(`examples/shipper/${name}.yaml`, 'utf8')).map(
+    (each) => each.toJS() as unknown,
   );
 
 export const POD = dig(readManifests('daemonset')[1], 'spec', 'template', 'spec');

@@ -50,13 +50,14 @@ async function rotate(headers: object): Promise<void> {
   for (const before = getInode(); getInode() === before;) await read(headers);
 }
 
-const expectAllStored = () =>
-  eventually(() => {
+function expectAllStored(): Promise<void> {
+  return eventually(() => {
     const stored = new Set(
       store.bodies.map((body) => /"name":"number-(\d+)"/.exec(body)?.[1]).filter(Boolean),
     );
     expect(stored.size).toBe(asked);
   });
+}
 
 test("events have today's labels, and the cluster's name from the Node", async () => {
   await read();
@@ -84,7 +85,8 @@ test('files that begin with the same long Audit-ID all arrive, also after kill -
   await rotate(headers);
   await expectAllStored();
   await shipper.stop('SIGKILL');
-  for (const _ of [1, 2]) await rotate(headers);
+  await rotate(headers);
+  await rotate(headers);
   await shipper.start();
   await expectAllStored();
 });

@@ -102,7 +102,7 @@ async function install(node: Node): Promise<void> {
     kubectl annotate node node-1 cluster.x-k8s.io/cluster-name=edge-1 cluster.x-k8s.io/cluster-namespace=team-a
     ${readShellBlock('docs/shipping.md', 'Ship the file')}`);
   const objects = parseAllDocuments(await node.run('kubectl kustomize ~/examples/shipper')).map(
-    (each): unknown => each.toJS(),
+    (each) => each.toJS() as unknown,
   );
   const data = asRecord(
     dig(

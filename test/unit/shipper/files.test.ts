@@ -98,7 +98,7 @@ test('a state folder that cannot be written delays events, but skips none', asyn
   using rig = new Rig();
   rmSync(join(rig.root, 'state/unsent'), { recursive: true });
   rig.write(`${A}\n`);
-  for (const _ of [1, 2]) expect(await rig.copier.copy()).toHaveLength(1);
+  for (let round = 0; round < 2; round++) expect(await rig.copier.copy()).toHaveLength(1);
   rig.kill();
   await rig.ship();
   expect(rig.stored).toEqual([A]);

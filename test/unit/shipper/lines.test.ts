@@ -72,7 +72,7 @@ test('any bytes give the same whole lines in any chunks, and do not hide the nex
 });
 
 test("an event in another event's body stays there", () => {
-  const line = buildEvent('outer', { requestObject: JSON.parse(buildEvent('inner')) });
+  const line = buildEvent('outer', { requestObject: JSON.parse(buildEvent('inner')) as unknown });
   expect(splitEvents(`${line}\n`)).toEqual([line]);
 });
 
