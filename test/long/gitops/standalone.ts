@@ -146,11 +146,9 @@ async function revertBadEdit(m: Management): Promise<void> {
 
   addCluster(m, 'new');
   await m.push(ROLLOUT);
-  await until(async () =>
-    assert.match(await waitForCluster(m, 'new', 'ChangeHalted'), /Flux waits for a policy/),
-  );
-  await waitForDependency(m, 'new');
-  assert.deepEqual(m.history.list('new', 'audited'), []);
+  await waitForCluster(m, 'new', 'ChangeHalted');
+  // A new cluster starts with the tested revision.
+  await until(async () => assert.equal((await m.readHashes()).at(-1), good));
 
   m.repository.git('revert', '--no-commit', commit);
   await m.push();
@@ -189,7 +187,7 @@ async function forceAndAcceptGap(m: Management): Promise<void> {
   const acceptance = extractAcceptance(
     await m.pushDenied('audit-policies', /rule \d+ drops access to secrets, kubectl exec/),
   );
-  repository.edit(POLICY_FILE, 'annotations:\n', `$&    ${acceptance}\n`);
+  repository.edit(POLICY_FILE, 'metadata:\n', `$&  annotations: {${acceptance}}\n`);
   const accepted = await m.push();
   await waitUntilRunning(m, 4);
   assert.ok(!(await m.readHashes()).includes(before));
