@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { parse, parseAllDocuments } from 'yaml';
+import { parse } from 'yaml';
 import { dig } from '../support/json.ts';
 
 /** Parses a file of examples/collectors. With `root`, its paths in /var and /etc move below that folder. */
@@ -8,13 +8,8 @@ export function readExample(name: string, root = ''): unknown {
   return parse(text.replaceAll(/(\/hostfs)?\/(var|etc)\//g, (path) => root + path));
 }
 
-/** The environment that the examples' comments and the collector's chart provide. */
-export const COLLECTOR_ENV = {
-  CLUSTER: 'edge-1',
-  NODE_NAME: 'node-1',
-  OTEL_K8S_NODE_NAME: 'node-1',
-  MY_POD_IP: '127.0.0.1',
-};
+/** The environment that the examples' comments ask for. */
+export const COLLECTOR_ENV = { CLUSTER: 'edge-1', OTEL_K8S_NODE_NAME: 'node-1' };
 
 /** Returns the settings that the kof example gives to the collector on each node. */
 export function readKofConfig(root = ''): unknown {
@@ -31,26 +26,8 @@ export function readKofConfig(root = ''): unknown {
 export const readKofReceiver = (root = ''): unknown =>
   dig(readKofConfig(root), 'receivers', 'filelog/k8s_audit');
 
-/** Returns the DaemonSet's configuration, as the collector's chart renders it for the cluster `edge-1`. */
-export function readDaemonSetConfig(root = ''): unknown {
-  const values = readExample('otel-daemonset-values', root);
-  return JSON.parse(
-    JSON.stringify(dig(values, 'alternateConfig'))
-      .replace(/\{\{[^}]*cluster \}\}/, 'edge-1')
-      .replace(/\{\{[^}]*store \}\}/, 'https://logs.example/insert/opentelemetry')
-      .replaceAll(/\{\{[^}]*maxEventBytes \}\}/g, String(dig(values, 'global', 'maxEventBytes'))),
-  );
-}
-
 /** Returns a name that kube-apiserver gives to a log when it rotates the log. */
 export const toRotatedPath = (path: string): string => path.replace(/\.log$/, '-2026-12-01T10-00-00.000.log');
-
-/** Returns the collector's configuration in the manifests of its chart. */
-export function readRenderedConfig(manifests: string): unknown {
-  const objects = parseAllDocuments(manifests).map((document) => document.toJS() as unknown);
-  const configMap = objects.find((each) => dig(each, 'kind') === 'ConfigMap');
-  return parse(String(dig(configMap, 'data', 'relay')));
-}
 
 /** Returns the lines that the shipping guide prints for a store, in the first code block below a heading. */
 export function readStoreCommands(heading: string, store: 'VictoriaLogs' | 'Loki'): string {
