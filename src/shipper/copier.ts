@@ -38,6 +38,7 @@ export class Copier {
     // Saving comes first, because the store has usually accepted the previous events by now, so that they need no flush.
     await attempt(() => this.save());
     await attempt(() => this.#relieveDisk());
+    const saveProblems = problems.length;
     const { folders, node } = this.#options;
     const found = new Map<string, { paths: string[]; list: () => string[] }>();
     for (const folder of folders)
@@ -45,7 +46,8 @@ export class Copier {
         for (const [path, paths] of findLogs(folder, node))
           found.set(path, { paths, list: () => findLogs(folder, node).get(path) ?? [] });
       });
-    const gone = problems.length > 0 ? [] : [...this.#readers.keys()].filter((path) => !found.has(path));
+    const gone =
+      problems.length > saveProblems ? [] : [...this.#readers.keys()].filter((path) => !found.has(path));
     for (const path of [...gone, ...found.keys()]) await attempt(() => this.#copyLog(path, found.get(path)));
     if (!this.hasLog() && problems.length === 0)
       problems.push(
@@ -70,10 +72,7 @@ export class Copier {
 
   save(): void {
     const { state } = this.#options;
-    for (const [path, reader] of this.#readers) {
-      const saved = reader.save();
-      if (saved) state.logs.set(path, saved);
-    }
+    for (const [path, reader] of this.#readers) state.logs.set(path, reader.save());
     state.save();
   }
 
@@ -88,8 +87,8 @@ export class Copier {
     const sink: Sink = {
       hasRoom: () => !signal.aborted && state.hasRoom(),
       append: (lines) => {
-        this.#relieveDisk();
         state.unsent.append(lines);
+        this.#relieveDisk();
         onCopied();
       },
       onDamage: (error) =>

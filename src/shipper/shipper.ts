@@ -77,7 +77,7 @@ export class Shipper {
       this.problems = await this.#copier.copy();
       for (const problem of this.problems) this.#warnings.add(problem);
       // On a full disk, the queue is short, so it is refilled as soon as it is empty.
-      const isWaitingForRoom = this.problems.length === 0 && !state.hasRoom();
+      const isWaitingForRoom = !state.hasRoom();
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, signal.aborted ? 0 : POLL_MS);
         this.#wakeCopier = () => {

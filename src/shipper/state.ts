@@ -2,7 +2,7 @@ import { existsSync, readFileSync, renameSync, statfsSync, writeFileSync } from 
 import { join } from 'node:path';
 import { splitEvents } from './lines.ts';
 import type { SavedLog } from './log-reader.ts';
-import { Queue } from './queue.ts';
+import { Queue, type Segment } from './queue.ts';
 import { parseObject } from './shorten.ts';
 
 /** The numbers of events that have not reached the store unchanged. They survive a restart, so that an alert cannot miss them. */
@@ -20,6 +20,8 @@ const MIN_FREE_SHARE_TO_COPY = 0.2;
 const MIN_FREE_SHARE_TO_KEEP = 0.16;
 /** The queue may always have this much, so that events keep flowing on a full disk. */
 const MIN_QUEUE_BYTES = 4_000_000;
+/** Copying stops after the chunk that crosses the minimum, so the limit for keeping events is higher. */
+const MAX_SHORT_QUEUE_BYTES = 2 * MIN_QUEUE_BYTES;
 
 export const measureFreeShare = (folder: string): number => {
   const { bavail, blocks } = statfsSync(folder);
@@ -49,27 +51,35 @@ export class State {
   }
 
   hasRoom(): boolean {
-    return this.unsent.bytes < MIN_QUEUE_BYTES || this.#measureFreeShare() >= MIN_FREE_SHARE_TO_COPY;
+    const { bytes, memoryBytes } = this.unsent;
+    return (
+      bytes < MIN_QUEUE_BYTES || (memoryBytes === 0 && this.#measureFreeShare() >= MIN_FREE_SHARE_TO_COPY)
+    );
   }
 
-  /** Deletes the oldest events until the node is safe from disk pressure, and returns their number. */
+  /** Deletes the oldest events until the node is safe from disk and memory pressure, and returns their number. */
   relieveDisk(): number {
     const before = this.counts.givenUp;
-    for (;;) {
-      // Copying stops after the chunk that crosses the minimum, so the limit for keeping is higher.
-      const queues = [this.setAside, this.unsent].filter(({ bytes }) => bytes > 2 * MIN_QUEUE_BYTES);
-      const [queue] = queues.sort((a, b) => (a.segments[0]?.id ?? 0) - (b.segments[0]?.id ?? 0));
-      const oldest = queue?.segments[0];
-      if (
-        !queue ||
-        !oldest ||
-        queue.segments.length === 1 ||
-        this.#measureFreeShare() >= MIN_FREE_SHARE_TO_KEEP
-      )
-        return this.counts.givenUp - before;
-      this.counts.givenUp += splitEvents(queue.read(oldest)).length;
-      queue.remove(oldest);
+    for (let excess = this.#findExcess(); excess; excess = this.#findExcess()) {
+      const [queue, segment] = excess;
+      this.counts.givenUp += splitEvents(queue.read(segment)).length;
+      queue.remove(segment);
     }
+    return this.counts.givenUp - before;
+  }
+
+  #findExcess(): [Queue, Segment] | undefined {
+    const queues = [this.setAside, this.unsent];
+    const [oldest] = queues
+      .filter(({ bytes, segments }) => bytes > MAX_SHORT_QUEUE_BYTES && segments.length > 1)
+      .flatMap((queue) => queue.segments.slice(0, 1).map((segment): [Queue, Segment] => [queue, segment]))
+      .sort(([, a], [, b]) => a.id - b.id);
+    if (oldest && this.#measureFreeShare() < MIN_FREE_SHARE_TO_KEEP) return oldest;
+    const unwritable = queues.find(
+      ({ inMemory, memoryBytes }) => memoryBytes > MAX_SHORT_QUEUE_BYTES && inMemory.size > 1,
+    );
+    const [segment] = unwritable?.inMemory.keys() ?? [];
+    return unwritable && segment && [unwritable, segment];
   }
 
   /** The events reach the disk before the positions that skip them. After a crash, events can therefore repeat, but none is missing. */
@@ -77,6 +87,7 @@ export class State {
     const text = JSON.stringify({ format: 1, counts: this.counts, logs: [...this.logs] });
     if (text === this.#savedText) return;
     this.unsent.sync();
+    this.setAside.sync();
     writeFileSync(`${this.#file}.next`, text, { mode: 0o600, flush: true });
     renameSync(`${this.#file}.next`, this.#file);
     this.#savedText = text;

@@ -94,14 +94,35 @@ test.each([
   },
 );
 
-test('a state folder that cannot be written delays events, but skips none', async () => {
-  using rig = new Rig();
-  rmSync(join(rig.root, 'state/unsent'), { recursive: true });
-  rig.write(`${A}\n`);
-  for (let round = 0; round < 2; round++) expect(await rig.copier.copy()).toHaveLength(1);
-  rig.kill();
-  await rig.ship();
-  expect(rig.stored).toEqual([A]);
+describe('with a state folder that cannot be written', () => {
+  const breakState = (rig: Rig) => rmSync(join(rig.root, 'state/unsent'), { recursive: true });
+
+  test('the shipper is not ready, and a crash skips no event', async () => {
+    using rig = new Rig();
+    breakState(rig);
+    rig.write(`${A}\n`);
+    await rig.copier.copy();
+    expect(await rig.copier.copy()).toHaveLength(1);
+    rig.kill();
+    await rig.ship();
+    expect(rig.stored).toEqual([A]);
+  });
+
+  test.each([false, true])(
+    'events still reach the store, and those of a deleted file are counted: %s',
+    async (isDeleted) => {
+      using rig = new Rig();
+      breakState(rig);
+      const lines = writeBacklog(rig);
+      await rig.copier.copy();
+      rig.rotate();
+      if (isDeleted) rig.deleteRotated();
+      do await rig.copier.copy();
+      while ((await rig.sender.sendNext()) !== 'idle');
+      const { givenUp } = rig.state.counts;
+      expect([givenUp > 0, rig.stored]).toEqual([isDeleted, lines.slice(givenUp)]);
+    },
+  );
 });
 
 test('a state folder in format 1 opens whole', async () => {
