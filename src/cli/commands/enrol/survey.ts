@@ -80,9 +80,8 @@ export async function surveyClusters(
   );
   const clusters = found.map((each) => {
     const { cluster, target = cluster } = each;
-    const plane = planes.get(
-      [cluster.controlPlane?.kind, cluster.namespace, cluster.controlPlane?.name].join('/'),
-    );
+    const { kind, name } = cluster.controlPlane ?? {};
+    const plane = planes.get([kind, cluster.namespace, name].join('/'));
     const isHidden = areControlPlanesHidden && isKubeadm(cluster) && cluster.target === undefined;
     const path = isHidden
       ? {
@@ -95,7 +94,7 @@ export async function surveyClusters(
       name: target.name,
       namespace: target.namespace,
       exclusion: path?.message ?? describeDanger(each, plane) ?? describeOwnPolicy(each, plane),
-      planeToLabel: path?.needsLabel ? cluster.controlPlane?.name : undefined,
+      planeToLabel: path?.needsLabel ? name : undefined,
       runningHash: each.target?.policyRef?.hash,
       note: plane ? undefined : UNKNOWN_SETTINGS,
     };
