@@ -41,3 +41,11 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: Events were deleted on {{ $labels.node }}, because its disk is nearly full. Repair the store, or free space.
+        - alert: AuditEventsMissed
+          expr: >-
+            max without (instance, pod) (audit_policy_ship_gaps_total)
+            > (max without (instance, pod) (last_over_time(audit_policy_ship_gaps_total[1d] offset 1h))
+            or 0 * max without (instance, pod) (audit_policy_ship_gaps_total))
+          labels: {severity: warning}
+          annotations:
+            summary: Log files were deleted on {{ $labels.node }} while its shipper was down, so events may be missing.

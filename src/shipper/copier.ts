@@ -91,6 +91,13 @@ export class Copier {
         this.#relieveDisk();
         onCopied();
       },
+      onGap: () => {
+        state.counts.gaps++;
+        logger.error(
+          { log: path },
+          'events may be missing, because their files were deleted while the shipper was down',
+        );
+      },
       onDamage: (error) =>
         logger.error({ log: path, err: error }, 'skipped the rest of a damaged compressed file'),
     };

@@ -26,6 +26,11 @@ const METRICS = {
     'given_up_events_total',
     'Unsent or set-aside events that were deleted to prevent disk pressure.',
   ],
+  gaps: [
+    Counter,
+    'gaps_total',
+    'Restarts after which all files of a log had been rotated away, so that events may be missing.',
+  ],
   shortened: [Counter, 'shortened_events_total', 'Events that the store has accepted in a shortened form.'],
   ready: [Gauge, 'ready', '1 if the shipper has found an audit log and can copy it, and otherwise 0.'],
 } as const satisfies Record<keyof Measurements, unknown>;

@@ -10,6 +10,8 @@ export interface Counts {
   shortened: number;
   setAside: number;
   givenUp: number;
+  /** How often a restarted shipper has found none of the files that it was reading. */
+  gaps: number;
 }
 
 /**
@@ -46,7 +48,7 @@ export class State {
     this.#savedText = existsSync(this.#file) ? readFileSync(this.#file, 'utf8') : '{}';
     // If the file is damaged, the logs are sent again from their beginning.
     const saved = (parseObject(this.#savedText) ?? {}) as { counts?: Counts; logs?: [string, SavedLog][] };
-    this.counts = saved.counts ?? { shortened: 0, setAside: 0, givenUp: 0 };
+    this.counts = { shortened: 0, setAside: 0, givenUp: 0, gaps: 0, ...saved.counts };
     this.logs = new Map(saved.logs);
   }
 

@@ -35,6 +35,7 @@ const HEALTHY = {
   shortened: 5,
   setAside: 5,
   givenUp: 0,
+  gaps: 0,
 };
 
 /** Returns the real metrics of a Pod that Prometheus scrapes once an hour, from the hour `first` on. */
@@ -58,6 +59,7 @@ test.each<[string, string[], () => Promise<object[]>]>([
   ['an outage', ['AuditShipperBehind'], () => scrape('a', 0, {}, {}, { backlogAgeSeconds: 1000 })],
   ['a refused event', ['AuditEventsSetAside'], () => scrape('a', 0, {}, {}, { setAsideBytes: 500 })],
   ['a full disk', ['AuditEventsGivenUp'], () => scrape('a', 0, {}, {}, { givenUp: 7 })],
+  ['a gap', ['AuditEventsMissed'], () => scrape('a', 0, {}, {}, { gaps: 1 })],
   ['a loss before the first scrape', ['AuditEventsGivenUp'], () => scrape('a', 2, { givenUp: 7 })],
   [
     'an old loss and a new Pod',

@@ -28,6 +28,24 @@ test('a restart after a rotation and a compression repeats nothing', async () =>
   expect(rig.stored).toEqual([A, B, A, C]);
 });
 
+test.each([
+  [false, 0],
+  [true, 1],
+])(
+  'if the rotated files are deleted while the shipper is down: %s, it counts %d gaps',
+  async (isDeleted, gaps) => {
+    using rig = new Rig();
+    rig.write(`${A}\n`);
+    await rig.ship();
+    rig.kill();
+    rig.rotate();
+    if (isDeleted) rig.deleteRotated();
+    rig.write(`${B}\n`);
+    await rig.ship();
+    expect([rig.stored, rig.state.counts.gaps]).toEqual([[A, B], gaps]);
+  },
+);
+
 test('a truncated file is read from its beginning', async () => {
   using rig = new Rig();
   rig.write(`${A}\n${B}\n`);
@@ -135,7 +153,7 @@ test('a state folder in format 1 opens whole', async () => {
     line: btoa(C.slice(0, 50)),
     event: '',
   };
-  const counts = { shortened: 1, setAside: 2, givenUp: 3 };
+  const counts = { shortened: 1, setAside: 2, givenUp: 3, gaps: 4 };
   writeFileSync(
     join(rig.root, 'state/state.json'),
     JSON.stringify({ format: 1, counts, logs: [[join(rig.root, 'logs/audit.log'), log]] }),

@@ -15,7 +15,7 @@ test('a store that calls everything invalid gets every event unchanged once it w
   rig.answer = () => ACCEPTED;
   await rig.ship();
   expect(rig.stored.toSorted()).toEqual(lines.toSorted());
-  expect(rig.state.counts).toEqual({ shortened: 0, setAside: 0, givenUp: 0 });
+  expect(rig.state.counts).toEqual({ shortened: 0, setAside: 0, givenUp: 0, gaps: 0 });
 });
 
 test('a batch that is too large is halved', async () => {
@@ -38,7 +38,7 @@ test('an event that the store finds too large is shortened', async () => {
     lines[3]!,
     rig.stored.find((line) => !lines.includes(line))!,
   );
-  expect(rig.state.counts).toEqual({ shortened: 1, setAside: 0, givenUp: 0 });
+  expect(rig.state.counts).toEqual({ shortened: 1, setAside: 0, givenUp: 0, gaps: 0 });
 });
 
 test('events that the store never accepts delay no later event by more than one refusal, and are set aside whole', async () => {
