@@ -72,7 +72,7 @@ export const PASSAGES: Readonly<Record<string, readonly Passage[]>> = {
   'examples/shipper/daemonset.yaml': [
     {
       before: `image: ${OWN_IMAGE}:VERSION # Change: the image that you have pushed.`,
-      after: 'image: <image>:<version>',
+      after: 'image: <image>:<version> # Nodes must be able to pull it.',
     },
   ],
   'CHANGELOG.md': [
