@@ -101,7 +101,8 @@ async function rebuildStaging(p: Platform): Promise<void> {
 }
 
 async function switchPolicy(p: Platform): Promise<void> {
-  await applyPolicy(p, 'payments', 'payments');
+  // An earlier recipe has put the cluster into the wave 100.
+  await applyPolicy(p, 'payments', 'payments', '100');
   await expectBoots(p, PRODUCTION, REPLICAS, async () => {
     await follow(p, 'Give one cluster other rules');
     await waitForCondition(p, PRODUCTION, 'Succeeded');
@@ -140,12 +141,9 @@ async function expectBoots(p: Platform, cluster: string, expected: number, actio
   assert.deepEqual(clusters.slice(before), Array(expected).fill(cluster));
 }
 
-function applyPolicy(p: Platform, name: string, user: string): Promise<void> {
+function applyPolicy(p: Platform, name: string, user: string, canaryWave = '-1'): Promise<void> {
   const rules = [{ level: 'Metadata', users: [user] }, { level: 'Metadata' }];
-  return apply(
-    p,
-    policyManifest(name, rules, name === POLICY ? { 'auditpolicy.dev/canary-wave': '-1' } : {}),
-  );
+  return apply(p, policyManifest(name, rules, { 'auditpolicy.dev/canary-wave': canaryWave }));
 }
 
 function enrol(p: Platform, name: string, annotations: Record<string, string>): Promise<void> {
