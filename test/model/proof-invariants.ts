@@ -42,8 +42,13 @@ export class ProofInvariants {
     const isReturn = last !== undefined && (before === NONE || last.sinceMs !== undefined);
     if (isReturn || !isOrdinary || !consumesPolicy || hash === NONE) return;
     const canaryWave = findCanaryWave(this.#model, hash, before);
-    if (wave > canaryWave && !this.#hasProof(cluster, before, canaryWave))
-      this.#report('a healthy cluster gets a revision that the canary wave has not passed', name);
+    if (wave <= canaryWave || this.#hasProof(cluster, before, canaryWave)) return;
+    this.#report(
+      cluster.traits.kind === 'dark' && cluster.flux.history.length === 0
+        ? 'a cluster without Cluster API skips the proof, because its HelmRelease looks new'
+        : 'a healthy cluster gets a revision that the canary wave has not passed',
+      name,
+    );
   }
 
   #hasProof(cluster: SimulatedCluster, before: string, canaryWave: number): boolean {
