@@ -30,7 +30,7 @@ export function summarizeTests(hash: string, summary: RevisionSummary, fleet: Fl
       ({ phase, latestHash, test }) => latestHash === hash && (test !== undefined || phase !== 'ended'),
     );
   return {
-    waves: listTestWaves('running', 'inconclusive', 'withdrawn'),
+    waves: listTestWaves('running', 'inconclusive', 'unstarted', 'withdrawn'),
     kinds: active.map(({ kind }) => kind).filter(Boolean),
     isLeftToHalt: halt !== undefined && (broken === undefined || broken.isAbsent === true),
     passedWave: Math.max(...listTestWaves('passed')),
@@ -82,8 +82,12 @@ export function findAbandonedWaveWait(
 ): 'abandoned' | 'retest' | undefined {
   const { bestFinished, listTestWaves } = fleet.summary(own.namespace, own.desired ?? '');
   const lastWave = needsCanary && bestFinished < 0 && !own.hasTried ? own.wave : own.wave - 1;
+  const attended = [
+    ...listTestWaves('running', 'inconclusive'),
+    ...listTestWaves('unstarted').filter((wave) => wave < own.wave),
+  ];
   const abandoned = findAwaitedPendingTests(own, fleet)?.waves.filter(
-    (wave) => wave <= lastWave && !listTestWaves('running', 'inconclusive').includes(wave),
+    (wave) => wave <= lastWave && !attended.includes(wave),
   );
   if (!abandoned?.length) return undefined;
   return Math.max(...listTestWaves('running')) > Math.max(...abandoned) ? 'retest' : 'abandoned';
