@@ -24,7 +24,7 @@ const prepareShip: Prepare = (logs, state, store) => [
   ...[`--store=${store}`, '--cluster=edge-1', '--node=node-1'],
 ];
 
-/** The least that the Collector needs to survive an outage: a file receiver, and a queue on disk. It neither shortens nor retries refusals. */
+/** The least that the Collector needs to survive an outage: a file receiver, and a queue on disk. It neither shortens nor retries rejections. */
 const prepareCollector =
   (program: string): Prepare =>
   (logs, state, store) => {

@@ -32,7 +32,7 @@ spec:
           expr: audit_policy_ship_set_aside_bytes > 0
           labels: {severity: warning}
           annotations:
-            summary: The store has refused events that are now only on {{ $labels.node }}. Save them, and delete their files.
+            summary: The store has rejected events that are now only on {{ $labels.node }}. Save them, and delete their files.
         - alert: AuditEventsGivenUp # The counter survives a restart, but the Pod's labels do not.
           expr: >-
             max without (instance, pod) (audit_policy_ship_given_up_events_total)

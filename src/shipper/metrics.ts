@@ -18,7 +18,7 @@ const METRICS = {
   setAside: [
     Counter,
     'set_aside_events_total',
-    'Events that the store has refused, and that were set aside on the node.',
+    'Events that the store has rejected, and that were set aside on the node.',
   ],
   setAsideBytes: [Gauge, 'set_aside_bytes', 'The size of the set-aside events that are still on the node.'],
   givenUp: [

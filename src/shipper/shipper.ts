@@ -97,7 +97,7 @@ export class Shipper {
       ...this.#options,
       send: async (events) => await store.send(events, { cluster: (cluster ??= await findCluster()), node }),
       onSetAside: (events, reason) =>
-        logger.error({ events, reason }, 'set aside events that the store has refused'),
+        logger.error({ events, reason }, 'set aside events that the store has rejected'),
     });
     let backoff: Backoff | undefined;
     while (!signal.aborted) {

@@ -15,7 +15,7 @@ const STEPS = [
   'send',
   'send',
   'kill',
-  'refuse',
+  'reject',
   'invalid',
   'partial',
   'accept',
@@ -56,7 +56,7 @@ async function play(log: string, history: [(typeof STEPS)[number], number][]) {
       copy: () => rig.copier.copy(),
       send: () => rig.sender.sendNext(),
       kill: () => rig.kill(),
-      refuse: () => (rig.answer = () => ({ result: 'refused', reason: '401' })),
+      reject: () => (rig.answer = () => ({ result: 'rejected', reason: '401' })),
       invalid: () => (rig.answer = () => INVALID),
       partial: () => (rig.answer = () => ({ result: 'partial', reason: '1 rejected' })),
       accept: () => (rig.answer = () => ACCEPTED),
@@ -76,7 +76,7 @@ async function play(log: string, history: [(typeof STEPS)[number], number][]) {
 }
 
 describe.each(['audit.log', POD_LOG])('the log %s', (log) => {
-  test('no history of rotations, kills, torn lines and refusals loses an event', () =>
+  test('no history of rotations, kills, torn lines and rejections loses an event', () =>
     fc.assert(
       fc.asyncProperty(histories, async (history) => {
         const { kept, lost } = await play(log, history);

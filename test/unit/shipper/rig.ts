@@ -86,9 +86,9 @@ export class Rig implements Disposable {
     for (const path of this.#rotated.splice(0)) rmSync(path);
   }
 
-  /** Copies and sends until nothing is left, or the store has refused `refusals` requests. */
-  async ship(refusals = 0): Promise<void> {
-    for (let left = refusals; left >= 0;) {
+  /** Copies and sends until nothing is left, or the store has rejected `rejections` requests. */
+  async ship(rejections = 0): Promise<void> {
+    for (let left = rejections; left >= 0;) {
       await this.copier.copy();
       const outcome = await this.sender.sendNext();
       if (outcome === 'idle') break;

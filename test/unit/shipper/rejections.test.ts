@@ -41,11 +41,11 @@ test('an event that the store finds too large is shortened', async () => {
   expect(rig.state.counts).toEqual({ shortened: 1, setAside: 0, givenUp: 0, gaps: 0 });
 });
 
-test('events that the store never accepts delay no later event by more than one refusal, and are set aside whole', async () => {
+test('events that the store never accepts delay no later event by more than one rejection, and are set aside whole', async () => {
   using rig = new Rig();
-  const refused = build('refused', 30, BODY);
-  rig.answer = (events) => (events.some((line) => line.includes('refused-')) ? INVALID : ACCEPTED);
-  write(rig, refused);
+  const rejected = build('rejected', 30, BODY);
+  rig.answer = (events) => (events.some((line) => line.includes('rejected-')) ? INVALID : ACCEPTED);
+  write(rig, rejected);
   await rig.ship(40);
   expect(rig.readSetAside()).toEqual([]);
   for (const line of build('later', 3)) {
@@ -54,7 +54,7 @@ test('events that the store never accepts delay no later event by more than one 
     expect(rig.stored).toContain(line);
     await rig.ship(40);
   }
-  expect(rig.readSetAside().toSorted()).toEqual(refused.toSorted());
+  expect(rig.readSetAside().toSorted()).toEqual(rejected.toSorted());
   rig.kill();
   expect(rig.state.counts.setAside).toBe(30);
   expect(rig.state.unsent.bytes).toBe(0);
