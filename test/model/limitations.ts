@@ -28,8 +28,9 @@ export const LIMITATIONS = {
   'A recreated target looks new': {
     'a cluster without Cluster API skips its window, because its HelmRelease looks new': 4,
     'a cluster without Cluster API skips the canary, because its HelmRelease looks new': 1,
-    'a cluster without Cluster API skips the proof, because its HelmRelease looks new': 15,
+    'a cluster without Cluster API skips the proof, because its HelmRelease looks new': 9,
     'a cluster without a policy skips its window, because its target looks new': 19,
+    'a cluster without Cluster API skips the proof, because Flux has given up on it': 3,
   },
   'A withdrawn revision can return': {
     'a later edit picks a withdrawn revision that was never halted, and gets its own canary': 4,

@@ -43,12 +43,7 @@ export class ProofInvariants {
     if (isReturn || !isOrdinary || !consumesPolicy || hash === NONE) return;
     const canaryWave = findCanaryWave(this.#model, hash, before);
     if (wave <= canaryWave || this.#hasProof(cluster, before, canaryWave)) return;
-    this.#report(
-      cluster.traits.kind === 'dark' && cluster.flux.history.length === 0
-        ? 'a cluster without Cluster API skips the proof, because its HelmRelease looks new'
-        : 'a healthy cluster gets a revision that the canary wave has not passed',
-      name,
-    );
+    this.#report(nameSkippedProof(cluster), name);
   }
 
   #hasProof(cluster: SimulatedCluster, before: string, canaryWave: number): boolean {
@@ -93,6 +88,14 @@ export class ProofInvariants {
         if (model.clock.now() >= test.sinceMs + test.soakMinutes * 60_000) test.soakMinutes = 0;
       }
   }
+}
+
+function nameSkippedProof({ flux, traits }: SimulatedCluster): Parameters<Report>[0] {
+  if (traits.kind === 'dark' && flux.history.length === 0)
+    return 'a cluster without Cluster API skips the proof, because its HelmRelease looks new';
+  return traits.kind === 'dark' && flux.state === 'gave up'
+    ? 'a cluster without Cluster API skips the proof, because Flux has given up on it'
+    : 'a healthy cluster gets a revision that the canary wave has not passed';
 }
 
 /** Reports whether a cluster must wait for proof, because no cluster of its kind has the revision. Its condition may name another wait. */
