@@ -1,4 +1,4 @@
-# Permissions that `kubectl audit-policy verify --child-kubeconfig` needs in the cluster itself. Bind both roles to the account of that kubeconfig.
+# Permissions that `kubectl audit-policy verify --child-kubeconfig` needs in the cluster itself. Bind these roles to the account of that kubeconfig.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -6,6 +6,10 @@ metadata:
 rules:
   - nonResourceURLs: [/flagz, /statusz]
     verbs: [get]
+  # Only for a cluster that ships its log.
+  - apiGroups: ['']
+    resources: [nodes]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

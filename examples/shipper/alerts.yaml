@@ -3,6 +3,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata: {name: audit-log-shipper, namespace: kube-system}
 spec:
+  namespaceSelector: {matchNames: [audit-log-shipping, kube-system]}
   jobLabel: app.kubernetes.io/name
   selector:
     matchLabels: {app.kubernetes.io/name: audit-log-shipper}
@@ -49,3 +50,8 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: Log files were deleted on {{ $labels.node }} while its shipper was down, so events may be missing.
+        - alert: AuditNodeDeletedUnshipped
+          expr: max(audit_policy_ship_unshipped_nodes) > 0
+          labels: {severity: critical}
+          annotations:
+            summary: A node was deleted before the store had its audit log. Run "kubectl audit-policy verify" to see which.

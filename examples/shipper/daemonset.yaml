@@ -1,8 +1,4 @@
-# Ships the audit log of each control-plane node. docs/shipping.md explains the options, and SECURITY.md the privileges.
-apiVersion: v1
-kind: ServiceAccount
-metadata: {name: audit-log-shipper, namespace: kube-system}
----
+# Ships the audit log of a cluster without Cluster API. docs/shipping.md explains the options, and SECURITY.md the privileges.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {name: audit-log-shipper, namespace: kube-system}
@@ -13,7 +9,7 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: audit-log-shipper}
     spec:
-      serviceAccountName: audit-log-shipper
+      automountServiceAccountToken: false
       priorityClassName: system-node-critical
       tolerations: [{operator: Exists}]
       affinity:
@@ -27,7 +23,7 @@ spec:
           args:
             - ship
             - --store=https://logs.example/insert/opentelemetry # Change: your store. For Loki, the path is /otlp.
-            # - --cluster=edge-1 # Set this, unless you install node-reader.yaml.
+            - --cluster=edge-1 # Change: the name under which you will search.
             # - --ca-file=/store/ca.crt
             - --token-file=/store/token
             - --node=$(NODE)

@@ -50,6 +50,10 @@ const table = {
     type: 'Warning',
     meaning: 'The ClusterClass could not apply a revision, so the Cluster has the previous revision again.',
   },
+  GuardExpired: {
+    type: 'Warning',
+    meaning: "A guard's hold has reached its limit during an update, so a node's last events may be lost.",
+  },
   PolicyNotConsumed: {
     type: 'Warning',
     meaning: 'The policy is delivered, but the control plane does not read it or records nothing.',

@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import type { Logger } from '../framework/observability/logger.ts';
 import { findLogs } from './find-logs.ts';
 import { LogReader, type Sink } from './log-reader.ts';
+import { Progress } from './progress.ts';
 import type { State } from './state.ts';
 
 export interface CopierOptions {
@@ -17,9 +18,11 @@ export interface CopierOptions {
 export class Copier {
   readonly #options: CopierOptions;
   readonly #readers: Map<string, LogReader>;
+  readonly #progress: Progress;
 
   constructor(options: CopierOptions) {
     this.#options = options;
+    this.#progress = new Progress(options.state);
     this.#readers = new Map(
       [...options.state.logs].map(([path, saved]) => [path, new LogReader(path, saved)]),
     );
@@ -40,6 +43,7 @@ export class Copier {
     await attempt(() => this.#relieveDisk());
     const saveProblems = problems.length;
     const { folders, node } = this.#options;
+    const startMs = Date.now();
     const found = new Map<string, { paths: string[]; list: () => string[] }>();
     for (const folder of folders)
       await attempt(() => {
@@ -49,6 +53,9 @@ export class Copier {
     const gone =
       problems.length > saveProblems ? [] : [...this.#readers.keys()].filter((path) => !found.has(path));
     for (const path of [...gone, ...found.keys()]) await attempt(() => this.#copyLog(path, found.get(path)));
+    const isComplete =
+      problems.length === saveProblems && [...this.#readers.values()].every((each) => each.isAtEnd);
+    await attempt(() => this.#progress.advance(isComplete ? startMs : undefined));
     if (!this.hasLog() && problems.length === 0)
       problems.push(
         `Found no audit log in ${folders.join(', ')}. Give this node's API server an audit policy, or mount its log's folder and add it with --folder.`,

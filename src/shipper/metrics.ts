@@ -6,6 +6,7 @@ export interface Measurements extends Counts {
   backlogAgeSeconds: number;
   setAsideBytes: number;
   ready: number;
+  unshippedNodes: number;
 }
 
 const METRICS = {
@@ -32,6 +33,11 @@ const METRICS = {
     'Restarts after which all files of a log had been rotated away, so that events may be missing.',
   ],
   shortened: [Counter, 'shortened_events_total', 'Events that the store has accepted in a shortened form.'],
+  unshippedNodes: [
+    Gauge,
+    'unshipped_nodes',
+    "This cluster's nodes that were deleted while their guard was waiting for the store.",
+  ],
   ready: [Gauge, 'ready', '1 if the shipper has found an audit log and can copy it, and otherwise 0.'],
 } as const satisfies Record<keyof Measurements, unknown>;
 

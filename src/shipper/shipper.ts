@@ -30,6 +30,7 @@ export class Shipper {
   readonly #options: ShipperOptions;
   readonly #copier: Copier;
   readonly #warnings: LogAggregator;
+  #sendProblem: string | undefined = 'The shipper has had no event to send yet.';
   #wakeSender = (): void => undefined;
   #wakeCopier = (): void => undefined;
 
@@ -58,7 +59,16 @@ export class Shipper {
     this.#warnings.flush();
   }
 
-  measure(): Measurements {
+  /** Says what keeps this node's events from the store. */
+  findProblem(): string | undefined {
+    const { setAside } = this.#options.state;
+    setAside.forgetDeleted();
+    const rejected =
+      'The store has rejected events, which are in the folder "set-aside". Save and delete its files.';
+    return this.problems[0] ?? this.#sendProblem ?? (setAside.bytes > 0 ? rejected : undefined);
+  }
+
+  measure(): Omit<Measurements, 'unshippedNodes'> {
     const { counts, setAside } = this.#options.state;
     setAside.forgetDeleted();
     const { bytes, sinceMs } = this.#copier.measureBacklog();
@@ -106,10 +116,11 @@ export class Shipper {
         .sendNext()
         .catch((error: unknown) => ({ reason: (error as Error).message, retryAfterMs: 0 }));
       if (backoff && sender.accepted > accepted) logger.info('the store accepts events again');
-      if (sender.accepted > accepted) backoff = undefined;
+      if (sender.accepted > accepted) backoff = this.#sendProblem = undefined;
       if (outcome === 'idle') await this.#waitForEvents();
       else if (outcome !== undefined && !isAborted(signal)) {
-        this.#warnings.add(`Cannot send to the store, so the events wait on this node: ${outcome.reason}`);
+        this.#sendProblem = `Cannot send to the store, so the events wait on this node: ${outcome.reason}`;
+        this.#warnings.add(this.#sendProblem);
         backoff ??= new Backoff(systemClock, Math.random, BACKOFF);
         await sleep(Math.max(backoff.next(), outcome.retryAfterMs ?? 0), undefined, { signal }).catch(
           () => undefined,

@@ -32,6 +32,7 @@ export const measureFreeShare = (folder: string): number => {
 
 /** The shipper's own folder: the unsent events, those that were set aside, and how far each log has been copied. */
 export class State {
+  readonly folder: string;
   readonly unsent: Queue;
   readonly setAside: Queue;
   readonly counts: Counts;
@@ -41,6 +42,7 @@ export class State {
   #savedText: string;
 
   constructor(folder: string, measure = measureFreeShare) {
+    this.folder = folder;
     this.unsent = new Queue(join(folder, 'unsent'));
     this.setAside = new Queue(join(folder, 'set-aside'));
     this.#file = join(folder, 'state.json');

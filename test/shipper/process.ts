@@ -13,7 +13,7 @@ export const readManifests = (name: string): unknown[] =>
     (each) => each.toJS() as unknown,
   );
 
-export const POD = dig(readManifests('daemonset')[1], 'spec', 'template', 'spec');
+export const POD = dig(readManifests('daemonset')[0], 'spec', 'template', 'spec');
 
 /** The built `ship` with the arguments of the example's DaemonSet, whose paths move below `root`. Later arguments override them. */
 export class ShipProcess {

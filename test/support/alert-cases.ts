@@ -71,6 +71,7 @@ export const ALERTED_STATES: Record<string, { minutes: number; states: string[] 
         'CanaryDeleted',
         'TestAbandoned',
         'ConsentNeeded',
+        'LogNotShipped',
         'InvalidWindow',
         'TargetConflict',
         'PolicyRequired',

@@ -14,6 +14,7 @@ import {
   ANNOTATION_POLICY,
   ANNOTATION_PROPAGATION,
   ANNOTATION_REQUEST,
+  ANNOTATION_LOG,
   ANNOTATION_REQUESTED_AT,
   ANNOTATION_REQUIRED,
   ANNOTATION_REVERTED,
@@ -28,6 +29,7 @@ import {
   LABEL_FLUX_NAMESPACE,
   LABEL_HASH,
   LABEL_KCM_COMPONENT,
+  LABEL_SHIPPING,
   LABEL_KCM_MANAGED,
   LABEL_MANAGED_BY,
   LABEL_VELERO_RESTORE,
@@ -106,6 +108,12 @@ const FOR_USERS: readonly Row[] = [
     'Accepts [deliberate gaps](../gaps.md). Copy the value from the denial, or from `lint --fail-on error,denial`.',
   ],
   [
+    ANNOTATION_LOG,
+    BOTH,
+    '`own-collector`, `disposable`',
+    'Lets an update replace nodes [without proof that their log is shipped](../shipping.md#what-an-edit-waits-for). As a label of a Machine, `disposable` releases its guard.',
+  ],
+  [
     ANNOTATION_KUBERNETES_VERSION,
     'ClusterDeployment',
     '`v1.34`',
@@ -123,6 +131,7 @@ const FOR_USERS: readonly Row[] = [
     'any new value',
     "Flux's own annotation. The operator reads the HelmRelease, ConfigMap and policy of the cluster again. On a policy, it does so for all clusters that reference it, and reports the value in `status.lastHandledReconcileAt`.",
   ],
+  [LABEL_SHIPPING, 'Cluster API Cluster', '`enabled`', 'A label that opts in to [shipping](../shipping.md).'],
   [
     LABEL_DELIVERY,
     'KubeadmControlPlane, Cluster API Cluster',

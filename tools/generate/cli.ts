@@ -23,13 +23,13 @@ const OBJECTS: Readonly<Record<string, string>> = {
   'get policies':
     '{policies: [{namespace, name, ready, hash, sha256, rules, clusters, clustersInPlace, propagation, paused, message, rolledOut: {status, reason, message}}]}',
   'get clusters':
-    '{clusters: [{namespace, name, mode: writer|observer|kcm|impossible, ok, ready: True|False|Unknown, state, message, kubernetesVersion, policy: {name, hash}, configMap: {name, hash}, helmRelease: {name, hash, rollOut: done|underWay|failed|suspended}, delivered, consumed: yes|no|unknown, rolledOut: yes|no|unknown, running: {confidence: confirmed|unconfirmed|changing|unknown, hash, from, to}, since, wave, canaryWave, acceptsAnyKind, kind, soaksUntil, isCanary, isUnreachable, mayBeSwitchedOff, obstacle: none|needsUser|consent|upgrade, wait: {for, needsUser, until}, waitFacts: {hash, isRevisionSuspect, isUnaudited, hasStartedUnaudited}, changes: [{hash, state: rolling|done|applied|failed|notConsumed|stuck, since}]}]}',
+    '{clusters: [{namespace, name, mode: writer|observer|kcm|impossible, ok, ready: True|False|Unknown, state, message, kubernetesVersion, policy: {name, hash}, configMap: {name, hash}, helmRelease: {name, hash, rollOut: done|underWay|failed|suspended}, delivered, consumed: yes|no|unknown, rolledOut: yes|no|unknown, running: {confidence: confirmed|unconfirmed|changing|unknown, hash, from, to}, since, wave, canaryWave, acceptsAnyKind, kind, soaksUntil, isCanary, isUnreachable, mayBeSwitchedOff, obstacle: none|needsUser|consent|upgrade, logLoss: canShip|cannotShip, guard: {machine, pod, message}, wait: {for, needsUser, until}, waitFacts: {hash, isRevisionSuspect, isUnaudited, hasStartedUnaudited}, changes: [{hash, state: rolling|done|applied|failed|notConsumed|stuck, since}]}]}',
   status:
     '{clusters, summary: {clusters, inPlace, others: {STATE: count}}, rollouts: [{namespace, policy, hash, clusters, done, wave, lastWave, heldUpBy: [{cluster, state}]}], halts: [{hash, since, policies: [{namespace, name}], broke: {namespace, name, error}, endsBy: repair|changeNow|removal, command, revertCommands}]}',
   'status --minimum':
     '{summary: {result: kept|unconfirmed|unknown|noPolicy|broken, clusters, kept, broken, noPolicy, unknown, unconfirmed}, demands: [{rule, reason, isWarning, result, kept, since, findings: [{result, clusters, message, cause: {policy, hash, rule, example}}]}], clusters: [{namespace, name, evidence: confirmed|unconfirmed|unknown|none|noLog, since, note, revisions: [{policy, hash}]}]}',
   verify:
-    '{clusters: [{namespace, name, result: enforced|not enforced|unknown, reason, policy, hash, text, writtenAt, checkedAt, kubeconfig, server, method: flagz|pods, live, apiServers: [{startTime, auditPolicyFile, auditLogPath, auditWebhookConfigFile, result, reason}]}]}',
+    '{clusters: [{namespace, name, result: enforced|not enforced|unknown, reason, policy, hash, text, writtenAt, checkedAt, kubeconfig, server, method: flagz|pods, live, apiServers: [{startTime, auditPolicyFile, auditLogPath, auditWebhookConfigFile, result, reason}], shipping: {result: shipping|not shipping|events lost|unknown, problems}}]}',
   'adopt --check':
     '{clusters: [{namespace, name, outlook, willRoll, policy, inPlace, wanted, reason, message, unread: [cluster|controlPlane|revisions]}], references: [{namespace, clusters, from, to, diff, leaks}], summary: {willRoll, byOutlook: {OUTLOOK: count}}}',
   check:
@@ -37,7 +37,7 @@ const OBJECTS: Readonly<Record<string, string>> = {
   'diff OLD NEW':
     '{sameness: same|spelling|different, before: {title, file, hash, sha256, fingerprint, rules}, after, policy: [{field, removed, added}], rules: [{kind, before: {rule, line, text}, after, moved, fields}], requests: [{kind, before: {rule, line, level, stages, omitManagedFields}, after, witness: {text, request}}], undecided: [{before, after}]}',
   'diff -f':
-    '{different, policies: [{namespace, name, state: same|spelling|different|new|unreadable, isRejected, hash, diff, leaks, reason}], references: [{as of adopt}], clusters: [{as of adopt, nodes, isRisky, isUnsupported, isFleetHidden, schedule: {wave, soakSeconds, window: {isOpen, until}, needsConsent, isHalted, isRetry, awaitsTest}, proof: {state: passed|awaitsTest|stalls|unknown, canaryWave}}], warnings, assumesDefaults, summary: {willRoll, atRisk}}',
+    '{different, policies: [{namespace, name, state: same|spelling|different|new|unreadable, isRejected, hash, diff, leaks, reason}], references: [{as of adopt}], clusters: [{as of adopt, nodes, isRisky, isUnsupported, isFleetHidden, logLoss, schedule: {wave, soakSeconds, window: {isOpen, until}, needsConsent, isHalted, isRetry, awaitsTest}, proof: {state: passed|awaitsTest|stalls|unknown, canaryWave}}], warnings, assumesDefaults, summary: {willRoll, atRisk}}',
 };
 
 /** Cluster states that are not condition reasons. */

@@ -49,6 +49,8 @@ export interface DeleteOptions extends CallOptions {
   readonly uid?: string | undefined;
   /** Precondition: the delete fails with a Conflict if the object has a different resourceVersion. */
   readonly resourceVersion?: string | undefined;
+  /** Removes a Pod without waiting for its kubelet. */
+  readonly isForced?: boolean | undefined;
 }
 
 export interface KubeClientOptions {
@@ -178,6 +180,7 @@ export class KubeClient {
     const body = {
       apiVersion: 'v1',
       kind: 'DeleteOptions',
+      ...(options.isForced && { gracePeriodSeconds: 0 }),
       ...(hasPreconditions ? { preconditions: { uid, resourceVersion } } : {}),
     };
     return this.#write(

@@ -36,6 +36,7 @@ const HEALTHY = {
   setAside: 5,
   givenUp: 0,
   gaps: 0,
+  unshippedNodes: 0,
 };
 
 /** Returns the real metrics of a Pod that Prometheus scrapes once an hour, from the hour `first` on. */
@@ -59,6 +60,7 @@ test.each<[string, string[], () => Promise<object[]>]>([
   ['an outage', ['AuditShipperBehind'], () => scrape('a', 0, {}, {}, { backlogAgeSeconds: 1000 })],
   ['a rejected event', ['AuditEventsSetAside'], () => scrape('a', 0, {}, {}, { setAsideBytes: 500 })],
   ['a full disk', ['AuditEventsGivenUp'], () => scrape('a', 0, {}, {}, { givenUp: 7 })],
+  ['an expired hold', ['AuditNodeDeletedUnshipped'], () => scrape('a', 0, {}, {}, { unshippedNodes: 1 })],
   ['a gap', ['AuditEventsMissed'], () => scrape('a', 0, {}, {}, { gaps: 1 })],
   ['a loss before the first scrape', ['AuditEventsGivenUp'], () => scrape('a', 2, { givenUp: 7 })],
   [

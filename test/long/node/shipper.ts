@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parseAllDocuments } from 'yaml';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
-import { asRecord, dig } from '../../support/json.ts';
+import { dig } from '../../support/json.ts';
 import { readShellBlock } from '../../support/shown-commands.ts';
 import { AUDIT_LOG } from './audit-log.ts';
 import type { Node } from './node.ts';
@@ -89,27 +88,14 @@ export async function shipLogs(node: Node): Promise<void> {
   await assertStored();
 }
 
-/** Follows the guide, but takes the cluster's name from the Node, with the manifests that the fleet's ClusterResourceSet would apply. */
 async function install(node: Node): Promise<void> {
-  console.log('docs/shipping.md: Ship the file');
+  console.log('docs/shipping.md: Without Cluster API');
   await node.writeFile('~/store.ts', await readFile(join(REPO_ROOT, 'test/shipper/store.ts'), 'utf8'));
   await node.writeFile('~/run.mjs', STORE);
   await node.run('cd; printf old | tee valid > token; setsid node run.mjs > store.log 2>&1 < /dev/null &');
   const url = await until(() => node.run('cat ~/url'));
   const version = String(dig(JSON.parse(await readFile(join(REPO_ROOT, 'package.json'), 'utf8')), 'version'));
   await node.run(`cp -r examples ~; cd
-    sed -i 's|image: .*|image: ${OPERATOR_REPOSITORY}:${version}|; s|--store=.*|--store=${url}|' examples/shipper/daemonset.yaml
-    kubectl annotate node node-1 cluster.x-k8s.io/cluster-name=edge-1 cluster.x-k8s.io/cluster-namespace=team-a
-    ${readShellBlock('docs/shipping.md', 'Ship the file')}`);
-  const objects = parseAllDocuments(await node.run('kubectl kustomize ~/examples/shipper')).map(
-    (each) => each.toJS() as unknown,
-  );
-  const data = asRecord(
-    dig(
-      objects.find((each) => dig(each, 'kind') === 'ConfigMap'),
-      'data',
-    ),
-    'data',
-  );
-  await node.run('kubectl apply -f -', Object.values(data).join('---\n'));
+    sed -i 's|image: .*|image: ${OPERATOR_REPOSITORY}:${version}|; s|--store=.*|--store=${url}|; s|=edge-1|=team-a/edge-1|' examples/shipper/daemonset.yaml
+    ${readShellBlock('docs/shipping.md', 'Without Cluster API')}`);
 }

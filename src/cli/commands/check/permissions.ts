@@ -72,21 +72,25 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
         `${title}: has none of the permissions that the operator needs. Install the operator, or use --operator-name`,
       );
     const message = `${title}: is missing ${missing.join(', ')}`;
-    if (locked.length > 0 || options.injection || !denied.every(isControlPlaneWatch))
-      return failed(CHECK, message);
-    return warn(
-      CHECK,
-      `${message}. The operator polls these control planes every three minutes instead, so it notices later when a cluster stops auditing. Add the permissions to its role`,
-    );
+    const effects = new Set(denied.map((each) => describeLimitedWork(each, options)));
+    if (locked.length > 0 || effects.has(undefined)) return failed(CHECK, message);
+    return warn(CHECK, `${message}. ${[...effects].join(' ')} Add the permissions to its role`);
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
     return reportSkipped(CHECK, title, error.message, 'matters');
   }
 }
 
-/** The operator works without these permissions, so a role from an earlier version does not fail the check. */
-function isControlPlaneWatch({ resource, verb }: ResourceAttributes): boolean {
-  return verb !== 'get' && CONTROL_PLANES.some(({ plural }) => plural === resource);
+/** Says what the operator does without a permission. Returns undefined if the operator cannot work without that permission. */
+function describeLimitedWork(
+  { group, resource, verb }: ResourceAttributes,
+  { injection }: PermissionsOptions,
+): string | undefined {
+  if (group === kinds.RESOURCE_SETS.group)
+    return 'The operator cannot see that a cluster has shipped its log.';
+  return !injection && verb !== 'get' && CONTROL_PLANES.some(({ plural }) => plural === resource)
+    ? 'The operator polls these control planes every three minutes instead, so it notices later when a cluster stops auditing.'
+    : undefined;
 }
 
 function buildAccessReviews({
@@ -186,6 +190,8 @@ export const NAMESPACE_PERMISSIONS: readonly Permission[] = [
   ...CONTROL_PLANES.map((kind) => ({ kind, verbs: ['get', 'list', 'watch'] })),
   { kind: kinds.MACHINE_VERSIONS[0], verbs: ['list'] },
   { kind: kinds.STATEFUL_SETS, verbs: ['get'] },
+  { kind: kinds.RESOURCE_SETS, verbs: ['get'] },
+  { kind: kinds.RESOURCE_SET_BINDINGS, verbs: ['get'] },
   { kind: kinds.CONFIG_MAPS, verbs: ['get', 'list', 'watch', 'create', 'patch', 'delete'] },
   { kind: kinds.CONTROLLER_REVISIONS, verbs: ['get', 'list', 'watch', 'create', 'patch', 'delete'] },
   { kind: kinds.EVENTS, verbs: ['create', 'patch'] },

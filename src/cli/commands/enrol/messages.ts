@@ -1,11 +1,13 @@
 import { FLUX_SAFE_FLAG } from '../../../api/names.ts';
 import { INJECTION_SELECTOR } from '../../../operator/plan/objects/injection-target.ts';
 import { quoteShellWord } from '../../../text/escape.ts';
+import { count, joinSentences } from '../../../text/format.ts';
 import { listNames } from '../../fleet/names.ts';
 import type { Paragraph } from '../../output/paragraphs.ts';
 import type { SurveyedCluster, Survey } from './survey.ts';
 import type { Folder } from './folder.ts';
-import { KUSTOMIZATION, type Enrolled } from './layout.ts';
+import { hasPolicy, KUSTOMIZATION, type Enrolled } from './layout.ts';
+import type { ShippingPlan } from './shipping/set-up.ts';
 
 /** Gives each reason once, with the commands that label exactly those control planes. */
 export function describeLeftOut(left: readonly SurveyedCluster[], survey: Survey): Paragraph[] {
@@ -49,4 +51,25 @@ export function describeNotes(added: readonly SurveyedCluster[], { policy }: Enr
 
 export function describeMissingNamespace(folder: Folder, name: string): string {
   return `Namespace "${name}" does not exist or is being deleted. Flux applies nothing from a folder with a missing namespace. If it is retired, remove namespaces/${name} from ${folder.locate(KUSTOMIZATION)}, and delete that subfolder. Otherwise create the namespace.`;
+}
+
+export function summarize(
+  folder: Folder,
+  added: number,
+  left: number,
+  { namespaces, steps }: ShippingPlan,
+): Paragraph[] {
+  const path = folder.locate('.');
+  const summary = joinSentences(
+    `Added ${count(added, 'cluster')} to ${path}${left > 0 ? `, and left out ${left}` : ''}.`,
+    namespaces.length > 0 ? `Set up shipping in ${count(namespaces.length, 'namespace')}.` : undefined,
+  );
+  if (!folder.hasChanges) return [summary, ...steps];
+  // `diff` needs a policy.
+  if (!hasPolicy(folder)) return [`${summary} Commit or apply the folder.`, ...steps];
+  return [
+    `${summary} Preview the folder before you commit or apply it:`,
+    { command: `kubectl audit-policy diff -k ${quoteShellWord(path)}` },
+    ...steps,
+  ];
 }

@@ -55,8 +55,9 @@ export async function requireFittingBuilds(
   folder: Folder,
   added: readonly SurveyedCluster[],
   policy: { name: string; namespaces: readonly string[] },
+  namespaces: readonly string[],
 ): Promise<void> {
-  if (added.length === 0) return;
+  if (namespaces.length === 0) return;
   const root = resolve(folder.locate('.'));
   const reader = new KustomizationReader([]);
   const ids = new Set([
@@ -71,7 +72,7 @@ export async function requireFittingBuilds(
     for (const { source, value } of build.get(root) ?? []) {
       const namespace = getString(value, 'namespace');
       const field = ['namePrefix', 'nameSuffix'].find((each) => getString(value, each));
-      if (field !== undefined || (namespace && added.some((each) => each.namespace !== namespace)))
+      if (field !== undefined || (namespace && namespaces.some((each) => each !== namespace)))
         throw reject(`${source.name} sets ${field ?? 'namespace'}, which would change the new objects`);
     }
     for (const [path, chain] of build) {
@@ -81,10 +82,10 @@ export async function requireFittingBuilds(
       )
         continue;
       const { text = '' } = (await reader.readFile(path)) ?? {};
-      const namespaces = [...chain].flatMap(({ value }) => getString(value, 'namespace') ?? []);
+      const targets = [...chain].flatMap(({ value }) => getString(value, 'namespace') ?? []);
       for (const { value } of /ClusterDeployment|ClusterAuditPolicy/.test(text) ? readObjects(text) : []) {
         const read = (key: string) => getString(value, 'metadata', key) ?? '';
-        const twin = (namespaces.length > 0 ? namespaces : [read('namespace')])
+        const twin = (targets.length > 0 ? targets : [read('namespace')])
           .map((namespace) => `${getString(value, 'kind') ?? ''} ${namespace}/${read('name')}`)
           .find((id) => ids.has(id));
         if (twin !== undefined)

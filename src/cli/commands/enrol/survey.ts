@@ -6,6 +6,7 @@ import type { ClusterStore } from '../../../operator/controllers/cluster-store.t
 import { listUnenrolled, type UnenrolledCluster } from '../../../operator/controllers/unenrolled.ts';
 import { hasOwnHash } from '../../../operator/plan/facts/deployed-state.ts';
 import { describeUnfitTarget } from '../../../operator/plan/facts/injection-problems.ts';
+import type { CapiCluster } from '../../../operator/plan/objects/capi-cluster.ts';
 import {
   findControlPlaneKind,
   getControlPlaneVersions,
@@ -45,8 +46,18 @@ export interface SurveyedCluster {
   runningHash: string | undefined;
 }
 
+/** A Cluster with or without a ClusterDeployment. Its control plane is undefined if that cannot be read. */
+export interface SurveyedPlane {
+  cluster: CapiCluster;
+  plane: ControlPlane | undefined;
+  /** Set if the Cluster has no ClusterDeployment. */
+  unenrolledKey: string | undefined;
+}
+
 export interface Survey {
   clusters: SurveyedCluster[];
+  /** Empty unless shipping is set up. */
+  planes: SurveyedPlane[];
   cache: ClusterStore;
   /** Undefined if all namespaces were read. */
   namespace: string | undefined;
@@ -58,30 +69,44 @@ export interface Survey {
 export async function surveyClusters(
   session: Session,
   options: ScopeOptions & { flux?: boolean },
+  isShipping: boolean,
 ): Promise<Survey> {
   const namespace = resolveNamespace(options, session);
   const { areClustersHidden, areControlPlanesHidden, cache } = await readFleet(session, {
     namespace,
     isReadOnly: true,
   });
-  if (cache.kcmPresent)
+  if (cache.kcmPresent && !isShipping)
     throw new UsageError(
       `KCM would create a cluster for each new ClusterDeployment. Give the existing ones the annotation ${ANNOTATION_POLICY} instead. See "kubectl audit-policy docs k0rdent".`,
     );
   if (areClustersHidden)
     throw new UsageError('you cannot list Clusters, so none can be found. Ask for that permission.');
   const selected = await listSelectedKeys(session, CAPI_CLUSTER_VERSIONS, namespace, options.selector);
-  const found = listUnenrolled(cache).filter(
-    ({ cluster, isExempt }) => !isExempt && (selected?.has(cluster.key) ?? true),
+  const isSelected = ({ key }: CapiCluster) => selected?.has(key) ?? true;
+  const unenrolled = listUnenrolled(cache);
+  const found = unenrolled.filter(
+    ({ cluster, isExempt }) => !isExempt && !cache.kcmPresent && isSelected(cluster),
   );
-  const kinds = new Set(found.flatMap(({ cluster }) => cluster.controlPlane?.kind ?? []));
+  const shipping = isShipping
+    ? cache.clusters.list().filter((each) => isSelected(each) && !each.deleting)
+    : [];
+  const kinds = new Set(
+    [...found.map(({ cluster }) => cluster), ...shipping].flatMap(
+      ({ controlPlane }) => controlPlane?.kind ?? [],
+    ),
+  );
   const planes = new Map(
     (await Promise.all([...kinds].map((kind) => listControlPlanes(session, kind, namespace)))).flat(),
   );
+  const findPlane = ({ controlPlane, namespace }: CapiCluster) =>
+    planes.get([controlPlane?.kind, namespace, controlPlane?.name].join('/'));
+  const unenrolledKeys = new Map(
+    unenrolled.map(({ cluster, target = cluster }) => [cluster.key, target.key]),
+  );
   const clusters = found.map((each) => {
     const { cluster, target = cluster } = each;
-    const { kind, name } = cluster.controlPlane ?? {};
-    const plane = planes.get([kind, cluster.namespace, name].join('/'));
+    const plane = findPlane(cluster);
     const isHidden = areControlPlanesHidden && isKubeadm(cluster) && cluster.target === undefined;
     const path = isHidden
       ? {
@@ -94,13 +119,20 @@ export async function surveyClusters(
       name: target.name,
       namespace: target.namespace,
       exclusion: path?.message ?? describeDanger(each, plane) ?? describeOwnPolicy(each, plane),
-      planeToLabel: path?.needsLabel ? name : undefined,
+      planeToLabel: path?.needsLabel ? cluster.controlPlane?.name : undefined,
       runningHash: each.target?.policyRef?.hash,
       note: plane ? undefined : UNKNOWN_SETTINGS,
     };
   });
   return {
     clusters: clusters.sort((a, b) => (a.key < b.key ? -1 : 1)),
+    planes: shipping
+      .sort((a, b) => (a.key < b.key ? -1 : 1))
+      .map((cluster) => ({
+        cluster,
+        plane: findPlane(cluster),
+        unenrolledKey: unenrolledKeys.get(cluster.key),
+      })),
     cache,
     namespace,
     unlabelledCount: [...planes.keys()].filter((key) => {

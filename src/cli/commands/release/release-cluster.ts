@@ -71,7 +71,7 @@ export class Releaser {
     for (;;) {
       signal.throwIfAborted();
       const deployment = await this.#refresh(key);
-      const [observed] = deployment ? await fleet.observe([key]) : [];
+      const [observed] = deployment ? await fleet.observe([key], { withNodes: true }) : [];
       if (observed === undefined) return released('the ClusterDeployment was deleted');
       const step = planRelease(this.#timers.measure(observed));
       if (step.type === 'done') return await this.#finish(observed, step.note);
@@ -264,7 +264,7 @@ function planKcmRelease({ deployment: { assignment, auditPolicy }, target }: Obs
 function withoutReference(observed: Observed): Observed {
   const deployment = { ...observed.deployment, paused: false, isOptedOut: true as const };
   delete deployment.auditPolicy;
-  const cleared = { ...observed, deployment };
+  const cleared = { ...observed, deployment, formerPolicy: observed.policy ?? observed.formerPolicy };
   delete cleared.policy;
   return cleared;
 }

@@ -137,7 +137,7 @@ async function selectTargets(
   const missing = names.filter((name) => !all.some((deployment) => deployment.name === name));
   if (missing.length > 0) throw new UsageError(`cluster not found: ${missing.join(', ')}. ${hint}`.trimEnd());
   const named = all.filter(({ name }) => names.length === 0 || names.includes(name));
-  return fleet.observe(named.map(({ key }) => key).sort());
+  return fleet.observe(named.map(({ key }) => key).sort(), { withNodes: true });
 }
 
 function isDone(observed: Observed): boolean {

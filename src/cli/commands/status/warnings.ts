@@ -2,6 +2,8 @@ import type { ClusterState } from '../../fleet/state/cluster-state.ts';
 import { warnAboutDependencies } from '../../fleet/warnings/flux-dependency.ts';
 import type { Selection } from '../../fleet/state/selection.ts';
 import { warnAboutSettings } from '../../fleet/warnings/setting-warnings.ts';
+import { warnAboutLogLoss } from '../../fleet/warnings/log-warnings.ts';
+import { formatParagraphs, splitMessage, type Paragraph } from '../../output/paragraphs.ts';
 import { wrap } from '../../output/wrap.ts';
 import type { StatusSource } from './source.ts';
 
@@ -19,12 +21,22 @@ export function formatWarnings(
   // A tenant cannot tell who delivers to a cluster that has no report, which is then `Pending`.
   const kcmClusters = items.filter(({ mode, state }) => mode === 'observer' && state !== 'Pending');
   const releases = fleet?.cache.helmReleases.list().filter(({ key }) => isShown(key, [key])) ?? [];
-  return [
+  const others = [
     ...warnAboutDependencies(releases),
     ...warnAboutSettings(owners, new Set(kcmClusters.map(toKey)), fleet?.cache.kcmNamespace, isShown),
   ]
     .map((warning) => wrap(`warning: ${warning}.`, '  '))
     .join('');
+  const logs = [warnAboutLogLoss(items), ...items.map(warnAboutGuard)];
+  return others + logs.map((paragraphs) => formatParagraphs('warning: ', paragraphs)).join('');
+}
+
+/** The operator's message names a guard only during an update, and up to a minute later. */
+function warnAboutGuard(cluster: ClusterState): Paragraph[] {
+  const { guard, message, namespace } = cluster;
+  return guard && !message.includes(guard.pod)
+    ? splitMessage(`${toKey(cluster)}: ${guard.message}`, namespace)
+    : [];
 }
 
 function toKey({ name, namespace }: ClusterState): string {

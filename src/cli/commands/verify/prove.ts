@@ -1,10 +1,8 @@
 import { at, getList, getString } from '../../../api/json.ts';
-import { CONFIG_MAPS, SECRETS } from '../../../api/kinds.ts';
+import { CONFIG_MAPS } from '../../../api/kinds.ts';
 import { configMapName, FIELD_MANAGER, POLICY_KEY } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
-import type { Connection } from '../../../framework/kube/connection.ts';
 import { isKubeError, KubeError } from '../../../framework/kube/errors.ts';
-import { loadSecretConnection } from '../../../framework/kube/secret-kubeconfig.ts';
 import { findRemoteTarget, getAcceptedPolicy } from '../../../operator/plan/facts/deployed-state.ts';
 import { readStoredEntries } from '../../../operator/plan/facts/record.ts';
 import { getTargetState, type ClusterState } from '../../fleet/state/cluster-state.ts';
@@ -12,9 +10,15 @@ import type { Observed } from '../../../operator/plan/types.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import type { Fleet } from '../../fleet/read/read-fleet.ts';
 import { formatAddress } from '../../fleet/read/session.ts';
+import {
+  readClusterAccess,
+  withWorkloadCluster,
+  type ClusterAccess,
+} from '../../fleet/read/workload-cluster.ts';
 import { VERSION, type Io } from '../../io.ts';
 import { inspectApiServers, type ApiServerReport } from './api-servers.ts';
 import { findEarlierPeriods } from './earlier-periods.ts';
+import { inspectShippers, type ShippingReport } from './shippers.ts';
 import { evaluateApiServer, evaluateCluster, type ApiServer, type Verdict } from './verdict.ts';
 
 /** The result of verifying one cluster, as printed by `-o json`. A field is null if its value is unknown. */
@@ -35,12 +39,8 @@ export interface Verification extends Verdict {
   /** The number of running API servers. */
   live: number | null;
   apiServers: (Omit<ApiServer, 'startedMs'> & Verdict)[];
-}
-
-/** A connection to a workload cluster, with a description of where its kubeconfig came from. */
-export interface ClusterAccess {
-  connection: Connection;
-  kubeconfig: string;
+  /** Set if the Cluster has opted in to shipping, and its kubeconfig was found. */
+  shipping?: ShippingReport;
 }
 
 const TIMEOUT_SECONDS = 30;
@@ -83,6 +83,11 @@ export async function verifyEnforcement(
     if (Number.isFinite(writtenMs)) proof.writtenAt = new Date(writtenMs).toISOString();
     const { connection, kubeconfig } = access ?? (await readKubeconfigSecret(client, observed, env));
     Object.assign(proof, { kubeconfig, server: formatAddress(connection) });
+    if (observed.capiCluster?.hasShippingLabel)
+      proof.shipping = await withWorkloadCluster(connection, inspectShippers).catch((error: unknown) => ({
+        result: 'unknown',
+        problems: [describeError(error)],
+      }));
     const { method, live, apiServers } = await inspectApiServers(
       connection,
       `${FIELD_MANAGER}/${VERSION}`,
@@ -119,26 +124,17 @@ async function findWriteTime(client: KubeClient, cluster: ClusterState, hash: st
   return Math.min(...times.map((time) => Date.parse(time ?? '')).filter((ms) => !Number.isNaN(ms)));
 }
 
-/** Reads the kubeconfig that Cluster API stores in a Secret. */
 async function readKubeconfigSecret(
   client: KubeClient,
   observed: Observed,
   env: Io['env'],
 ): Promise<ClusterAccess> {
-  const { namespace, name } = observed.deployment;
-  const secret = { namespace, name: `${observed.capiCluster?.name ?? name}-kubeconfig` };
-  const kubeconfig = `Secret "${namespace}/${secret.name}"`;
-  const remote = findRemoteTarget(observed);
-  const value =
-    remote === undefined ? getString(await client.find(SECRETS, secret), 'data', 'value') : undefined;
-  if (value === undefined) {
-    const problem = remote === undefined ? 'not found, or without key "value"' : `it is in ${remote}`;
-    throw new KubeError({ code: 'NotFound', message: `${kubeconfig}: ${problem}. Use --child-kubeconfig` });
-  }
-  return {
-    connection: loadSecretConnection(Buffer.from(value, 'base64').toString(), kubeconfig, env),
-    kubeconfig,
-  };
+  const { namespace } = observed.deployment;
+  const { name } = observed.capiCluster ?? observed.deployment;
+  const [remote, advice] = [findRemoteTarget(observed), '. Use --child-kubeconfig'];
+  if (remote === undefined) return await readClusterAccess(client, { name, namespace }, env, advice);
+  const message = `Secret "${namespace}/${name}-kubeconfig": it is in ${remote}${advice}`;
+  throw new KubeError({ code: 'NotFound', message });
 }
 
 function describeError(error: unknown): string {

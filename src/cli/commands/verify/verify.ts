@@ -4,6 +4,7 @@ import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';
 import { count, formatTime } from '../../../text/format.ts';
 import { COLUMN_GAP } from '../../output/table.ts';
 import { wrap } from '../../output/wrap.ts';
+import { qualifyName } from '../../fleet/names.ts';
 import { formatGapWarnings } from '../../fleet/warnings/gap-warnings.ts';
 import { CLUSTERS_HINT, forEachLimit, readFleet, requireKind } from '../../fleet/read/read-fleet.ts';
 import {
@@ -20,7 +21,8 @@ import { orDash, Printer, type View } from '../../fleet/print/printer.ts';
 import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../../fleet/state/selection.ts';
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { printableLine } from '../../output/terminal.ts';
-import { verifyEnforcement, type ClusterAccess, type Verification } from './prove.ts';
+import type { ClusterAccess } from '../../fleet/read/workload-cluster.ts';
+import { verifyEnforcement, type Verification } from './prove.ts';
 import { countLabels, formatCounts } from '../../output/counts.ts';
 
 interface Options extends ScopeOptions {
@@ -39,6 +41,7 @@ Checks which audit policy each API server of a cluster is running. A policy is
 enforced if every API server uses the file policy-<hash>.yaml, has a log path or
 an audit webhook, and was started after the delivery. The result is unknown if
 /readyz fails, as it does when etcd has lost its quorum.
+If a cluster ships its log, each node's shipper and guard must work too.
 A warning on standard error reports a policy that records nothing or records
 credentials. It does not change the exit code.
 
@@ -50,9 +53,9 @@ Requires:
   - permission to read Secret <cluster>-kubeconfig, or --child-kubeconfig.
     config/verify in the repository has the roles.
 
-Exit code: 0 every policy is enforced, 1 a policy is not enforced or unknown, a
-name was not found, or no cluster has a policy, 2 usage error, or the management
-cluster cannot be read.`;
+Exit code: 0 every policy is enforced, 1 a policy is not enforced or unknown,
+shipping fails, a name was not found, or no cluster has a policy, 2 usage error,
+or the management cluster cannot be read.`;
 
 const VIEW: View<Verification> = {
   list: 'clusters',
@@ -68,6 +71,11 @@ const VIEW: View<Verification> = {
     },
     { header: 'RESULT', cell: ({ result }) => result },
   ],
+};
+
+const SHIPPING_VIEW: View<Verification> = {
+  ...VIEW,
+  columns: [...VIEW.columns, { header: 'LOG', cell: ({ shipping }) => orDash(shipping?.result ?? null) }],
 };
 
 const MAX_PARALLEL_CLUSTERS = 4;
@@ -112,12 +120,17 @@ export function addVerify(program: Command, io: Io, finish: Finish): void {
       const proofs = await withSession(options, io, (session) =>
         verifyClusters(session, names, options, access, io),
       );
-      if (proofs.length > 0 || output !== undefined) new Printer(VIEW, options, io).printAll(proofs);
+      const view = proofs.some(({ shipping }) => shipping) ? SHIPPING_VIEW : VIEW;
+      if (proofs.length > 0 || output !== undefined) new Printer(view, options, io).printAll(proofs);
       if (proofs.length > 0 && output === undefined) {
-        const notes = proofs.map((proof) => formatNote(proof, allNamespaces)).join('');
+        const notes = proofs
+          .map((proof) => formatNote(proof, allNamespaces) + formatShipping(proof, allNamespaces))
+          .join('');
         io.out(`${notes === '' ? '' : `\n${notes}`}\n${formatSummary(proofs)}`);
       }
-      const isProven = proofs.every(({ result }) => result === 'enforced');
+      const isProven = proofs.every(
+        ({ result, shipping }) => result === 'enforced' && !shipping?.problems.length,
+      );
       const isComplete = proofs.length > 0 && listMissingNames(names, proofs).length === 0;
       finish(isProven && isComplete ? EXIT.ok : EXIT.problems);
     });
@@ -167,7 +180,15 @@ function formatNote(
   return wrap(`${cluster}: ${reason}`, '  ') + lines.map((line) => `${printableLine(line)}\n`).join('');
 }
 
+function formatShipping(proof: Verification, isAcrossNamespaces = false): string {
+  const { problems = [] } = proof.shipping ?? {};
+  return problems
+    .map((text) => wrap(`${qualifyName(proof, isAcrossNamespaces)}: ${printableLine(text)}`, '  '))
+    .join('');
+}
+
 function formatSummary(proofs: readonly Verification[]): string {
   const counts = countLabels(proofs.map(({ result }) => result).sort());
-  return `${count(proofs.length, 'cluster')}: ${formatCounts(counts)}\n`;
+  const failing = proofs.filter(({ shipping }) => shipping?.problems.length).length;
+  return `${count(proofs.length, 'cluster')}: ${formatCounts(counts)}${failing > 0 ? `; ${failing} with a shipping problem` : ''}\n`;
 }

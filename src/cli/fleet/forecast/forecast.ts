@@ -14,6 +14,7 @@ import type { OptionalInput, Plan, PlanSettings } from '../../../operator/plan/t
 import type { ClusterInFleet } from './fleet-state.ts';
 import type { ObservedCluster } from '../read/read-fleet.ts';
 import { assumeTurn, forecastSchedule, type Schedule } from './schedule.ts';
+import { findLogLoss, type LogLoss } from '../warnings/log-warnings.ts';
 import { findRejectedWrite } from '../state/reported-condition.ts';
 
 /** The predicted effect of the current or proposed policies on one cluster, as printed by `-o json`. */
@@ -160,6 +161,8 @@ export interface EditImpact extends ClusterImpact {
   /** True if the schedule can depend on namespaces that the user may not read. */
   isFleetHidden: boolean;
   schedule: Schedule;
+  /** Set if the update would delete the nodes' logs without waiting. */
+  logLoss?: LogLoss | undefined;
   /** Set if the cluster needs proof from its policy's canary wave. */
   proof?: ProofForecast | undefined;
 }
@@ -184,6 +187,7 @@ export function forecastEditImpact(
       isRisky: impact.willRoll && describeQuorumRisk(observed) !== undefined,
       isUnsupported: impact.willRoll && isUnsupportedByCluster(cluster),
       isFleetHidden: observed.isFleetHidden === true,
+      logLoss: impact.willRoll ? findLogLoss(cluster) : undefined,
       schedule: forecastSchedule(observed, options.settings),
     }
   );

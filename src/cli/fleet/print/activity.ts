@@ -40,8 +40,9 @@ const BY_STATE = new Map<string, Activity>([
   ['NoPolicy', needsYou('no policy')],
 ]);
 
-/** A missing target, or what delays the wave ahead. A running update is not reported. */
+/** A guard, a missing target, or what delays the wave ahead. A running update is not reported. */
 const OTHER_DETAILS: Record<Exclude<ReportedWait['for'], Wait>, string | null> = {
+  guard: 'a guard holds a node',
   noTarget: 'cannot deliver',
   waveUpdate: null,
   waveSoak: 'the soak time',

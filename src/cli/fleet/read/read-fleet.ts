@@ -19,6 +19,7 @@ import {
 import { readCapiCluster } from '../../../operator/plan/objects/capi-cluster.ts';
 import type { PolicyConfigMap } from '../../../operator/plan/objects/config-map.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import { describeHealthProblem } from '../../../operator/plan/facts/control-plane.ts';
 import { findDeployedRef } from '../../../operator/plan/facts/deployed-state.ts';
 import { estimateElapsed } from '../../../operator/plan/progress/elapsed.ts';
 import type { Observed, OptionalInput } from '../../../operator/plan/types.ts';
@@ -89,7 +90,7 @@ class Fleet {
 
   /**
    * Reads everything needed to evaluate the given clusters, preserving their order. Keys without a ClusterDeployment are skipped.
-   * @param withNodes also reads the nodes of clusters whose rollout is already verified
+   * @param withNodes also reads the nodes of clusters whose rollout is already verified, and the proof of shipping
    * @throws KubeError
    */
   async observe(keys: readonly string[], { withNodes = false } = {}): Promise<ObservedCluster[]> {
@@ -129,7 +130,7 @@ class Fleet {
     if (cached === undefined) return undefined;
     const read = await this.#controlPlanes.withCurrentStatus(
       await this.#addConfigMap(cached),
-      withNodes,
+      withNodes || mayHaveHold(cached),
       NEVER_ABORTED,
     );
     // The user may have fewer permissions than the operator, so treat a missing permission as an unknown node status, not a problem.
@@ -232,6 +233,11 @@ async function readInto<T extends StoreItem>(
     fleet.unreadable.push(kind.plural);
     return true;
   }
+}
+
+/** A guard also holds a node during an upgrade or a scale-down, which the operator does not follow. */
+function mayHaveHold(observed: Observed): boolean {
+  return observed.capiCluster?.hasShippingLabel === true && describeHealthProblem(observed) !== undefined;
 }
 
 function needsConfigMap(observed: Observed): boolean {

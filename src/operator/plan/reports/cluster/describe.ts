@@ -13,6 +13,7 @@ import { describeObstacle } from './obstacle.ts';
 import { describeFieldConflict } from './problems.ts';
 import { describeRollout, REMOVAL_IN_PROGRESS, toRollingOut } from './progress.ts';
 import { findWaitFacts } from './stall-advice.ts';
+import { formatGuardWait } from './stored-wait.ts';
 import { addReadError } from './unreadable.ts';
 import { describeWait } from './waits.ts';
 
@@ -27,10 +28,8 @@ export function describeDecision(cluster: Assessment, decision: Decision): Plan 
   const condition = buildClusterCondition(cluster, found.status, found.reason, found.message);
   if (found.event) events.push(...planEventOnChange(cluster, condition, found.event));
   const facts = step === 'stop' && isWait(decision.cause) && findWaitFacts(cluster, decision.cause);
-  return {
-    ...plan,
-    condition: { ...condition, ...(found.wait && { wait: found.wait }), ...(facts && { facts }) },
-  };
+  const wait = formatGuardWait(cluster) ?? found.wait;
+  return { ...plan, condition: { ...condition, ...(wait && { wait }), ...(facts && { facts }) } };
 }
 
 function describeCluster(cluster: Assessment, decision: Decision): Description {

@@ -1,0 +1,33 @@
+import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
+import { mustWaitForShipping } from '../../../operator/plan/facts/shipping.ts';
+import { describeMissingProof, SUGGEST_WAIVER } from '../../../operator/plan/reports/cluster/shipping.ts';
+import { listNames } from '../../fleet/names.ts';
+import type { Fleet } from '../../fleet/read/read-fleet.ts';
+import { warn, type Finding } from './finding.ts';
+
+/** Lists the clusters whose next edit would wait for shipping. Only those that could wait cost a request. */
+export async function checkLogs(fleets: readonly Fleet[]): Promise<Finding[]> {
+  const observed = await Promise.all(
+    fleets
+      .filter(({ canObserve }) => canObserve)
+      .map((fleet) => {
+        const candidates = fleet.observeAllCached().map(deriveFacts).filter(mustWaitForShipping);
+        return fleet.observe(
+          candidates.map(({ deployment }) => deployment.key),
+          { withNodes: true },
+        );
+      }),
+  );
+  const waiting = observed.flat().map(deriveFacts).filter(mustWaitForShipping);
+  return [...Map.groupBy(waiting, describeMissingProof)].map(([cause, group]) => {
+    const names = listNames(
+      group.map(({ deployment }) => deployment),
+      true,
+      Infinity,
+    );
+    return warn(
+      'logs',
+      `${names}: the next edit waits, because it would delete the audit logs on the nodes. ${cause} ${SUGGEST_WAIVER.slice(0, -1)}`,
+    );
+  });
+}

@@ -1,0 +1,84 @@
+import { at, getList, getNumber, getShortString, getString, isObject } from '../../../api/json.ts';
+import { ANNOTATION_LOG } from '../../../api/names.ts';
+import { GUARD, MAX_HOLD_SECONDS, SHIPPING, SHIPPING_PROOF } from '../../../api/shipping.ts';
+import { sha256Hex } from '../../../policy/hash.ts';
+import { getAnnotation } from './object-meta.ts';
+
+export const LOG_WAIVERS = ['own-collector', 'disposable'] as const;
+
+/** Reads `auditpolicy.dev/log`. An invalid value waives nothing. */
+export function readLogWaiver(raw: unknown): { isLogWaived?: true } {
+  return LOG_WAIVERS.some((each) => each === getAnnotation(raw, ANNOTATION_LOG)) ? { isLogWaived: true } : {};
+}
+
+/**
+ * What the management cluster knows about the shipping of an opted-in cluster.
+ * - `shipped`: every control-plane node has delivered an event once, with the current address, image and folders
+ * - `unproven`: the set applies to the cluster, but that has not happened yet
+ * - `edited`: those settings were edited without `enrol`, so the proof is about other settings
+ * - `noSet`: the namespace has no ClusterResourceSet for shipping
+ * - `forbidden`: the set or its binding cannot be read
+ */
+export type ShippingState = 'shipped' | 'unproven' | 'edited' | 'noSet' | 'forbidden';
+
+const SETTING = /\bimage: +["']?[^\s"']+|--(?:store|folder|file)=[^\s"']+/g;
+
+/** Returns the name of the Namespace that proves a delivery with the address, image and folders of these workloads. */
+export function nameProof(workloads: string): string {
+  const settings = (workloads.replaceAll(/(?:^| )#.*/gm, '').match(SETTING) ?? []).map((each) =>
+    each.replaceAll(/["' ]/g, ''),
+  );
+  return `${SHIPPING_PROOF}-${sha256Hex([...new Set(settings)].sort().join()).slice(0, 8)}`;
+}
+
+/** Returns the digest of the proof's ConfigMap that Cluster API has applied to a cluster, if any. */
+export function findAppliedProof(binding: unknown): string | undefined {
+  const own = getList(binding, 'spec', 'bindings').find(isShippingEntry);
+  const proof = getList(own, 'resources').find((each) => at(each, 'name') === SHIPPING_PROOF);
+  return at(proof, 'applied') === true ? getString(proof, 'hash') : undefined;
+}
+
+export function isShippingEntry(entry: unknown): boolean {
+  return at(entry, 'clusterResourceSetName') === SHIPPING;
+}
+
+/** One commit can change both the address and the policy, so the digest must show that Cluster API has seen the current ConfigMap. */
+export function evaluateProof(applied: string, workloads: unknown, proof: unknown): ShippingState {
+  const text = joinData(proof);
+  if (applied !== `sha256:${sha256Hex(text)}`) return 'unproven';
+  return text.includes(nameProof(joinData(workloads))) ? 'shipped' : 'edited';
+}
+
+/** https://github.com/kubernetes-sigs/cluster-api/blob/v1.14.2/core/reconcilers/clusterresourceset/clusterresourceset_helpers.go#L166 */
+function joinData(configMap: unknown): string {
+  const data = at(configMap, 'data');
+  return Object.keys(isObject(data) ? data : {})
+    .sort()
+    .map((key) => getString(data, key))
+    .join('');
+}
+
+/** A guard that keeps Cluster API from deleting a Machine. The times are in epoch milliseconds. */
+export interface GuardHold {
+  machine: string;
+  pod: string;
+  sinceMs: number;
+  expiresMs: number;
+}
+
+/**
+ * Cluster API names the Pods that a drain waits for only in a message.
+ * https://github.com/kubernetes-sigs/cluster-api/blob/v1.14.2/core/reconcilers/machine/drain/drain.go
+ */
+const GUARD_POD = new RegExp(`\\b${SHIPPING}/(${GUARD}-[a-z0-9-]{1,40})[^\\n]*deletionTimestamp set`);
+
+/** @param deleting the Machine's condition `Deleting` */
+export function readGuardHold(machine: unknown, deleting: unknown): GuardHold | undefined {
+  const [, pod] = GUARD_POD.exec(getString(deleting, 'message')?.slice(0, 2000) ?? '') ?? [];
+  const sinceMs = Date.parse(getString(machine, 'status', 'deletion', 'nodeDrainStartTime') ?? '');
+  if (pod === undefined || Number.isNaN(sinceMs)) return undefined;
+  const timeout = getNumber(machine, 'spec', 'deletion', 'nodeDrainTimeoutSeconds') ?? 0;
+  const seconds = timeout > 0 ? Math.min(timeout, MAX_HOLD_SECONDS) : MAX_HOLD_SECONDS;
+  const name = getShortString(machine, 'metadata', 'name') ?? '';
+  return { machine: name, pod, sinceMs, expiresMs: sinceMs + seconds * 1000 };
+}
