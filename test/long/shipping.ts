@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { Command, Option } from 'commander';
 import { withMachines } from './machines/management.ts';
 import { Site } from './machines/site.ts';
-import { buildOperatorImage } from './node/workspace.ts';
+import { buildImages } from './node/workspace.ts';
 import { skipUnlessProvided } from './provided.ts';
 import { buildProviderOptions } from './shipping/network.ts';
 import { shipStandardOutput } from './shipping/standard-output.ts';
 import { followReadme } from './shipping/three-nodes.ts';
+import { IMAGE } from './shipping/user.ts';
 import { Store } from './stores/programs.ts';
 
 /** Replaces real nodes, and counts every request in the real VictoriaLogs: `node test/long/shipping.ts [--scenario NAME]...`. */
@@ -20,7 +21,7 @@ const { scenario: chosen = names } = new Command('node test/long/shipping.ts')
 
 skipUnlessProvided('shipping', 'AUDIT_POLICY_TEST_STORES', ['victoria-logs']);
 await withMachines(async (management, workspace) => {
-  await buildOperatorImage(workspace);
+  await buildImages('bundle', workspace.dir, IMAGE);
   const store = await Store.prepare('VictoriaLogs', workspace.dir);
   await store.start();
   try {

@@ -7,6 +7,7 @@ import { ETCD_EVENTS } from './etcd-events.ts';
 import { EVENTS } from './events.ts';
 import { EVERYDAY_EVENTS } from './everyday.ts';
 import { REACTION_EVENTS } from './reactions.ts';
+import { SHIPPING_EVENTS } from './shipping.ts';
 import { Simulation, type Observers, type Setup } from './simulation.ts';
 import { REBUILD_EVENTS, TURNOVER_EVENTS } from './turnover.ts';
 import { WAVE_EVENTS } from './wave-events.ts';
@@ -24,6 +25,7 @@ export const ALL_EVENTS = {
   ...ADOPTION_EVENTS,
   ...TURNOVER_EVENTS,
   ...REBUILD_EVENTS,
+  ...SHIPPING_EVENTS,
 };
 
 /** A history that does not depend on the random generator. `choices` are the results of the event's calls to `upTo` and `pick`. */

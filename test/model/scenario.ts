@@ -25,8 +25,13 @@ export class Scenario {
   #teardowns: (Teardown | Rebuild)[] = [];
 
   /** Plays events on a healthy fleet that has just started to run revision A. Fails on any violation, or a limitation that is not tolerated. */
-  static async play(fleet: Fleet, events: (scenario: Scenario) => Promise<void>): Promise<void> {
+  static async play(
+    fleet: Fleet,
+    events: (scenario: Scenario) => Promise<void>,
+    { isLogWaived = true } = {},
+  ): Promise<void> {
     const scenario = new Scenario();
+    if (isLogWaived) scenario.model.logWaiver = 'disposable';
     try {
       await scenario.#start(fleet);
       await events(scenario);
@@ -45,16 +50,16 @@ export class Scenario {
     model.hasConditionTimestamps = true;
     model.hasKcm = Object.values(fleet).some(({ traits }) => traits?.hasKcm);
     this.edit('A');
-    for (const [name, { namespace, traits, ...settings }] of Object.entries(fleet))
-      model.add(
-        name,
-        { ...DEFAULT_TRAITS, ...traits },
-        { policy: 'p', wave: 0, isPaused: false, changeNow: this.hash('A'), ...settings },
-        namespace,
-      );
+    for (const [name, cluster] of Object.entries(fleet))
+      this.add(name, { changeNow: this.hash('A'), ...cluster });
     model.start();
     await this.passUntil(() => Object.keys(fleet).every((name) => this.hasArrived(name)));
     for (const name of model.clusters.keys()) model.editDeployment(name, { changeNow: '' });
+  }
+
+  add(name: string, { namespace, traits, ...settings }: Fleet[string]): void {
+    const all = { policy: 'p', wave: 0, isPaused: false, changeNow: '', ...settings } as const;
+    this.model.add(name, { ...DEFAULT_TRAITS, ...traits }, all, namespace);
   }
 
   /** Changes policy `p` to a new revision, or back to an earlier revision. */

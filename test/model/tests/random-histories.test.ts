@@ -6,6 +6,7 @@ import {
   FIRST_INJECTION_SEED,
   FIRST_PROOF_SEED,
   FIRST_REBUILD_SEED,
+  FIRST_SHIPPING_SEED,
   FIRST_TURNOVER_SEED,
   playHistory,
 } from '../history.ts';
@@ -29,6 +30,7 @@ describe.each([
   ['clusters that come and go', FIRST_TURNOVER_SEED],
   ['a canary wave', FIRST_PROOF_SEED],
   ['rebuilds', FIRST_REBUILD_SEED],
+  ['logs that must be shipped', FIRST_SHIPPING_SEED],
 ])('with %s', (_, first) => {
   test.each(SEEDS.slice(0, sampleOrFull(4, 100)).map((seed) => first + seed))(
     'random history %i violates no rollout invariant',

@@ -27,8 +27,12 @@ export function formatWarnings(
   ]
     .map((warning) => wrap(`warning: ${warning}.`, '  '))
     .join('');
-  const logs = [warnAboutLogLoss(items), ...items.map(warnAboutGuard)];
-  return others + logs.map((paragraphs) => formatParagraphs('warning: ', paragraphs)).join('');
+  return others + formatLogWarnings(items);
+}
+
+export function formatLogWarnings(items: readonly ClusterState[]): string {
+  const warnings = [warnAboutLogLoss(items), ...items.map(warnAboutGuard)];
+  return warnings.map((paragraphs) => formatParagraphs('warning: ', paragraphs)).join('');
 }
 
 /** The operator's message names a guard only during an update, and up to a minute later. */

@@ -1,0 +1,10 @@
+#!/bin/bash
+# Builds an image with Node.js and the built program, for a test that has no network for the Dockerfile.
+# Usage: bundle.sh WORKSPACE IMAGE
+set -euo pipefail
+source "$(dirname "$0")/functions.sh"
+begin_image
+add_program "$workspace/bin/node" /node
+cp dist/audit-policy-operator.mjs "$root/"
+commit_image "$2" --entrypoint '["/node", "/audit-policy-operator.mjs"]'
+export_image "$2"

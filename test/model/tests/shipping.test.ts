@@ -1,0 +1,203 @@
+import { jest } from '@jest/globals';
+import { SHIPPING } from '../../../src/api/shipping.ts';
+import { CONFIG_MAPS } from '../../../src/api/kinds.ts';
+import { mergePatch } from '../memory-api.ts';
+import { toPath } from '../model.ts';
+import { Scenario } from '../scenario.ts';
+import { printLogWarnings, printStatus } from '../status.ts';
+
+const GATED = [
+  ['injection', { injection: 'no HelmRelease' }],
+  ['a ClusterClass', { hasClass: true }],
+] as const;
+const UNGATED = [
+  ['a HelmRelease', {}],
+  ['KCM', { hasKcm: true }],
+] as const;
+
+const play: typeof Scenario.play = (fleet, events) => Scenario.play(fleet, events, { isLogWaived: false });
+
+async function expectWait(s: Scenario, name: string, running = 'A'): Promise<void> {
+  await s.pass(45);
+  expect([s.written(name), s.condition(name).reason]).toEqual([running, 'LogNotShipped']);
+}
+
+describe.each(GATED)('with %s', (_, traits) => {
+  test.each<[string, (s: Scenario) => void]>([
+    ['proof', (s) => s.model.shipping.setUp(s.cluster('edge'))],
+    ['a waiver on the cluster', (s) => s.model.editDeployment('edge', { log: 'own-collector' })],
+    ['change-now', (s) => s.model.editDeployment('edge', { changeNow: s.hash('B') })],
+  ])('an edit waits for %s', (_, release) =>
+    play({ edge: { traits } }, async (s) => {
+      s.edit('B');
+      await expectWait(s, 'edge');
+      release(s);
+      await s.passUntil(() => s.hasArrived('edge'));
+    }),
+  );
+
+  test.each<[string, (s: Scenario) => void]>([
+    ['an invalid waiver', (s) => s.model.editDeployment('edge', { log: 'true' })],
+    ['immediate propagation', (s) => s.model.edit('p', { propagation: 'Immediate' })],
+    ['a label alone', (s) => s.model.shipping.label(s.cluster('edge'))],
+  ])('%s does not end the wait', (_, attempt) =>
+    play({ edge: { traits } }, async (s) => {
+      attempt(s);
+      s.edit('B');
+      await expectWait(s, 'edge');
+    }),
+  );
+
+  test("a removal waits, and then takes the waiver from the cluster's former policy", () =>
+    play({ edge: { traits } }, async (s) => {
+      s.model.editDeployment('edge', { policy: undefined });
+      await expectWait(s, 'edge');
+      s.model.logWaiver = 'disposable';
+      s.model.edit('p', {});
+      await s.passUntil(() => s.written('edge') === 'none');
+    }));
+
+  test.each<[string, (s: Scenario) => void]>([
+    ['a new address', (s) => s.model.shipping.setStore('ns', 'second')],
+    ['an opt-out', (s) => s.model.shipping.label(s.cluster('edge'), null)],
+    ["the set's deletion", (s) => s.model.shipping.setStore('ns', undefined)],
+    [
+      'an address that is edited by hand',
+      ({ model: { api } }) => {
+        const path = toPath(CONFIG_MAPS, { namespace: 'ns', name: SHIPPING });
+        api.put(path, mergePatch(api.objects.get(path), { data: { a: '- --store=other' } }));
+      },
+    ],
+  ])('%s ends the proof, even in the commit of the edit', (_, change) =>
+    play({ edge: { traits } }, async (s) => {
+      s.model.shipping.setUp(s.cluster('edge'));
+      s.edit('B');
+      await s.passUntil(() => s.hasArrived('edge'));
+      change(s);
+      s.edit('C');
+      await expectWait(s, 'edge', 'B');
+    }),
+  );
+
+  test('a broken cluster gets its fix without proof', () =>
+    play({ edge: { traits } }, async (s) => {
+      s.model.shipping.setUp(s.cluster('edge'));
+      s.edit('B', 'breaks all');
+      await s.passUntil(() => s.model.isHalted(s.hash('B')));
+      s.model.shipping.setStore('ns', undefined);
+      s.edit('C');
+      await s.passUntil(() => s.written('edge') === 'C', 3);
+    }));
+});
+
+test.each([
+  [false, 'A'],
+  [true, 'none'],
+])('the first policy of a cluster whose own auditing is %s leaves it with %s', (hasOwnPolicy, written) =>
+  play({}, async (s) => {
+    s.add('edge', { traits: { injection: 'no HelmRelease', hasOwnPolicy } });
+    await s.pass(10);
+    expect(s.written('edge')).toBe(written);
+  }),
+);
+
+test.each(UNGATED)('with %s, only an opted-in cluster waits, and status warns about the other', (_, traits) =>
+  play({ plain: { traits }, opted: { traits } }, async (s) => {
+    s.model.shipping.label(s.cluster('opted'));
+    s.edit('B');
+    await s.pass(1);
+    const warning = /warning: The update of (\S+) deletes.*\n +kubectl audit-policy enrol .*--store/s;
+    expect(warning.exec(await printLogWarnings(s.model))?.[1]).toBe('ns/plain');
+    await expectWait(s, 'opted');
+    expect(s.hasArrived('plain')).toBe(true);
+    expect(await printLogWarnings(s.model)).toBe('');
+  }),
+);
+
+describe('a waiting cluster', () => {
+  const traits = { hasClass: true };
+
+  test('takes no slot, and delays no later wave', () =>
+    play({ a: { traits }, b: { traits }, staging: { traits }, live: { traits, wave: 1 } }, async (s) => {
+      for (const name of ['staging', 'live']) s.model.shipping.setUp(s.cluster(name));
+      s.edit('B');
+      await s.passUntil(() => s.hasArrived('live'), 20);
+      expect(['a', 'b'].map((name) => s.written(name))).toEqual(['A', 'A']);
+    }));
+
+  test('keeps production waiting if it is the only staging cluster', () =>
+    play({ staging: { traits }, live: { traits, wave: 1 } }, async (s) => {
+      s.model.shipping.setUp(s.cluster('live'));
+      s.edit('B');
+      await s.pass(120);
+      expect(s.written('live')).toBe('A');
+      s.model.shipping.setUp(s.cluster('staging'));
+      await s.passUntil(() => s.hasArrived('live'));
+    }));
+});
+
+describe('a guard that holds a node', () => {
+  /** `held` updates after the canary, and `later` would get the other slot. */
+  const hold = (events: (s: Scenario) => Promise<void>, spec = {}) =>
+    play({ canary: { wave: -1 }, held: {}, later: {} }, async (s) => {
+      for (const cluster of s.model.clusters.values()) s.model.shipping.setUp(cluster);
+      s.model.editDeployment('later', { isPaused: true });
+      s.cluster('held').cannotDrainUntil = Infinity;
+      s.model.shipping.showGuard(s.cluster('held'), spec);
+      s.edit('B');
+      await s.passUntil(() => s.model.waitingCondition(s.cluster('held')).reason === 'Guard');
+      await events(s);
+    });
+
+  test('is named with the command that releases it, and delays nobody at first', () =>
+    hold(async (s) => {
+      expect(await printStatus(s.model, false)).toMatch(
+        /audit-log-guard-7d9c5b8f6-x2x4q.*\n +kubectl label machine -n ns held-\S+ auditpolicy.dev\/log=disposable/s,
+      );
+      s.model.editDeployment('later', { isPaused: false });
+      await s.pass(1);
+      expect(s.written('later')).toBe('B');
+    }));
+
+  test('stops further clusters after five minutes, also across a restart, until it ends', () =>
+    hold(async (s) => {
+      await s.pass(5);
+      s.model.editDeployment('later', { isPaused: false });
+      await s.pass(60);
+      await s.model.kill();
+      s.model.start();
+      await s.pass(60);
+      expect([s.written('later'), s.model.waitingCondition(s.cluster('later')).reason]).toEqual([
+        'A',
+        'OtherGuard',
+      ]);
+      expect(s.model.clustersAwaitingCanary).toBe(1);
+      s.cluster('held').cannotDrainUntil = 0;
+      await s.passUntil(() => s.hasArrived('later'));
+    }));
+
+  test('is released with unship once the set is gone', () =>
+    hold(async (s) => {
+      s.model.shipping.setStore('ns', undefined);
+      await s.pass(2);
+      expect(s.condition('held').message).toContain('"kubectl audit-policy unship -n ns held"');
+    }));
+
+  test.each([
+    [5, 0],
+    [15, 1],
+  ])('for %d minutes of a 10-minute drain timeout causes %d Events about its expiry', (minutes, count) =>
+    hold(
+      async (s) => {
+        const requests = jest.spyOn(s.model.api, 'request');
+        await s.pass(minutes);
+        s.cluster('held').cannotDrainUntil = 0;
+        await s.passUntil(() => s.hasArrived('held'));
+        expect(
+          requests.mock.calls.filter(([{ body }]) => JSON.stringify(body ?? '').includes('"GuardExpired"')),
+        ).toHaveLength(count);
+      },
+      { deletion: { nodeDrainTimeoutSeconds: 600 } },
+    ),
+  );
+});
