@@ -4,7 +4,7 @@
  */
 export const LIMITATIONS = {
   'Nodes that cannot be observed': {
-    'a cluster without Cluster API skips the proof, because Flux has given up on it': 3,
+    'a cluster without Cluster API skips the proof, because its HelmRelease has failed': 3,
     'several clusters break whose nodes nobody can see': 30,
     'a good revision waits for a person, because nobody saw what broke the cluster': 1,
     'a cluster whose nodes nobody can see skips its window, because Flux has not finished its last change': 11,
@@ -29,7 +29,7 @@ export const LIMITATIONS = {
   'A recreated target looks new': {
     'a cluster without Cluster API skips its window, because its HelmRelease looks new': 4,
     'a cluster without Cluster API skips the canary, because its HelmRelease looks new': 1,
-    'a cluster without Cluster API skips the proof, because its HelmRelease looks new': 9,
+    'a cluster without Cluster API skips the proof, because its HelmRelease looks new': 10,
     'a cluster without a policy skips its window, because its target looks new': 19,
   },
   'A withdrawn revision can return': {

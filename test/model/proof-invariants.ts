@@ -93,8 +93,8 @@ export class ProofInvariants {
 function nameSkippedProof({ flux, traits }: SimulatedCluster): Parameters<Report>[0] {
   if (traits.kind === 'dark' && flux.history.length === 0)
     return 'a cluster without Cluster API skips the proof, because its HelmRelease looks new';
-  return traits.kind === 'dark' && flux.state === 'gave up'
-    ? 'a cluster without Cluster API skips the proof, because Flux has given up on it'
+  return traits.kind === 'dark' && ['gave up', 'retrying'].includes(flux.state)
+    ? 'a cluster without Cluster API skips the proof, because its HelmRelease has failed'
     : 'a healthy cluster gets a revision that the canary wave has not passed';
 }
 

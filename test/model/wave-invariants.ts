@@ -193,7 +193,8 @@ export class WaveInvariants {
       const isStopped =
         wish.isPaused ||
         model.policies.get(policy ?? 'p')?.propagation === 'Hold' ||
-        model.condition(other).reason === 'Reverted' ||
+        ['Reverted', 'LogNotShipped'].includes(model.condition(other).reason) ||
+        model.shipping.isAtRisk(other) ||
         isUnproven(model, other) ||
         isUntestedForKind(model, other, hash);
       const isReady =

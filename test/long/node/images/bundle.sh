@@ -1,7 +1,7 @@
 #!/bin/bash
 # Builds an image with Node.js and the built program, for a test that has no network for the Dockerfile.
 # Usage: bundle.sh WORKSPACE IMAGE
-set -euo pipefail
+# shellcheck source-path=SCRIPTDIR
 source "$(dirname "$0")/functions.sh"
 begin_image
 add_program "$workspace/bin/node" /node
