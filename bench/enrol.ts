@@ -54,6 +54,7 @@ export async function benchEnrol(): Promise<string> {
       '-A',
       '--first',
       'team-0/edge-0',
+      '--log=disposable',
       '--kubeconfig',
       server.kubeconfig,
     ];

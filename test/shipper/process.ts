@@ -15,7 +15,14 @@ export const readManifests = (name: string): unknown[] =>
 
 export const POD = dig(readManifests('daemonset')[0], 'spec', 'template', 'spec');
 
-/** The built `ship` with the arguments of the example's DaemonSet, whose paths move below `root`. Later arguments override them. */
+/** Returns the arguments of a Pod's container, with their paths below `root`. */
+export function moveArgs(pod: unknown, root: string): string[] {
+  return asArray(dig(pod, 'containers', 0, 'args'), 'args').map((arg) =>
+    String(arg).replace('=/', `=${root}/`).replace('$(NODE)', 'node-1').replace(':8080', '127.0.0.1:0'),
+  );
+}
+
+/** The built `ship` with the arguments of a Pod, by default the example's. Later arguments override them. */
 export class ShipProcess {
   output = '';
   readonly #args: string[];
@@ -23,11 +30,8 @@ export class ShipProcess {
   #child: ChildProcess | undefined;
   #url = '';
 
-  constructor(root: string, args: string[], env: NodeJS.ProcessEnv = {}) {
-    const own = asArray(dig(POD, 'containers', 0, 'args'), 'args').map((arg) =>
-      String(arg).replace('=/', `=${root}/`).replace('$(NODE)', 'node-1').replace(':8080', '127.0.0.1:0'),
-    );
-    this.#args = [...own, ...args];
+  constructor(root: string, args: string[], env: NodeJS.ProcessEnv = {}, pod = POD) {
+    this.#args = [...moveArgs(pod, root), ...args];
     this.#env = env;
   }
 

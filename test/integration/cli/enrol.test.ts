@@ -32,7 +32,12 @@ const OWN_AUDIT = {
 
 let server: InjectionServer;
 async function enrol(folder: string, ...args: string[]) {
-  const { code, err, out } = await runOn(server.server.kubeconfig, ['enrol', at(folder), ...args]);
+  const { code, err, out } = await runOn(server.server.kubeconfig, [
+    'enrol',
+    at(folder),
+    '--log=disposable',
+    ...args,
+  ]);
   return { code, text: (err + out).replaceAll(/\s+/g, ' ') };
 }
 const snapshot = (folder: string) =>

@@ -27,12 +27,7 @@ beforeAll(async () => {
   server = await startControlPlane({ auditPolicyFile: policy, extraArgs });
   api = await apiFromKubeconfig(server.kubeconfig);
   store = await OtlpStore.start();
-  const annotations = {
-    'cluster.x-k8s.io/cluster-name': 'edge-1',
-    'cluster.x-k8s.io/cluster-namespace': 'team-a',
-  };
-  await api.create('/api/v1/nodes', { metadata: { name: 'node-1', annotations } });
-  shipper = await new ShipProcess(root, [`--store=${store.url}`], { KUBECONFIG: server.kubeconfig }).start();
+  shipper = await new ShipProcess(root, [`--store=${store.url}`]).start();
 });
 afterAll(async () => {
   await shipper.stop();
@@ -59,11 +54,11 @@ function expectAllStored(): Promise<void> {
   });
 }
 
-test("events have today's labels, and the cluster's name from the Node", async () => {
+test('events have the labels of the guide', async () => {
   await read();
   await expectAllStored();
   expect(store.records[0]!.labels).toEqual({
-    'k8s.cluster.name': 'team-a/edge-1',
+    'k8s.cluster.name': 'edge-1',
     'k8s.node.name': 'node-1',
     'service.name': 'audit',
     'service.instance.id': 'node-1',

@@ -1,7 +1,9 @@
 import { spawnSync } from 'node:child_process';
+import { SHIPPING_FILES } from '../../../src/cli/commands/enrol/shipping/manifests.ts';
 import { renderMetrics } from '../../../src/shipper/metrics.ts';
 import { renderInjectedLogPath } from '../../collectors/injected-log-path.ts';
 import { POD, readManifests } from '../../shipper/process.ts';
+import { findOnly, parseManifests } from '../../support/chart.ts';
 import { asArray, dig } from '../../support/json.ts';
 import { ensurePromtool } from '../../tools/promtool.ts';
 import { TestFolder } from '../../unit/cli/run.ts';
@@ -25,6 +27,21 @@ test('the DaemonSet mounts each log folder read-only, even on a node where it is
       hostPath: { path, type: 'DirectoryOrCreate' },
     });
   }
+});
+
+test("the example has the privileges and log folders of the fleet's shipper", () => {
+  const fleet = dig(
+    findOnly(parseManifests(SHIPPING_FILES['workloads.yaml']), 'DaemonSet'),
+    'spec',
+    'template',
+    'spec',
+  );
+  const describe = (pod: unknown) => [
+    dig(pod, 'containers', 0, 'securityContext'),
+    new Set(asArray(dig(pod, 'containers', 0, 'volumeMounts'), 'mounts')),
+    new Set(asArray(dig(pod, 'volumes'), 'volumes')),
+  ];
+  expect(describe(POD)).toEqual(describe(fleet));
 });
 
 const HEALTHY = {

@@ -22,7 +22,7 @@ export async function runEnrol(m: Management): Promise<void> {
     await m.waitForReason(kinds.helmReleases('fleet', name), 'Ready', 'InstallSucceeded');
   console.log(
     await m.run(
-      `kubectl audit-policy enrol ${repository.dir}/audit -A --flux --first edge-3 --preset minimal --soak 1m`,
+      `kubectl audit-policy enrol ${repository.dir}/audit -A --flux --first edge-3 --preset minimal --soak 1m --log disposable`,
     ),
   );
   const [, policies = ''] = repository.read('flux/sync.yaml').split('---\n');

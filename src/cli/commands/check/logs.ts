@@ -1,5 +1,5 @@
 import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
-import { mustWaitForShipping } from '../../../operator/plan/facts/shipping.ts';
+import { canWaitForShipping, mustWaitForShipping } from '../../../operator/plan/facts/shipping.ts';
 import { describeMissingProof, SUGGEST_WAIVER } from '../../../operator/plan/reports/cluster/shipping.ts';
 import { listNames } from '../../fleet/names.ts';
 import type { Fleet } from '../../fleet/read/read-fleet.ts';
@@ -11,7 +11,7 @@ export async function checkLogs(fleets: readonly Fleet[]): Promise<Finding[]> {
     fleets
       .filter(({ canObserve }) => canObserve)
       .map((fleet) => {
-        const candidates = fleet.observeAllCached().map(deriveFacts).filter(mustWaitForShipping);
+        const candidates = fleet.observeAllCached().map(deriveFacts).filter(canWaitForShipping);
         return fleet.observe(
           candidates.map(({ deployment }) => deployment.key),
           { withNodes: true },

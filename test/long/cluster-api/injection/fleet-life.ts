@@ -45,7 +45,7 @@ async function enrolByMistake(p: Platform): Promise<void> {
     await p.run(`kubectl annotate clusterdeployment ${PRODUCTION} auditpolicy.dev/window-`);
     await sleep(QUIET_MS);
   });
-  const out = await p.run(`kubectl audit-policy enrol audit --first ${EXEMPT}`, 2);
+  const out = await p.run(`kubectl audit-policy enrol audit --first ${EXEMPT} --log disposable`, 2);
   assert.match(out, /is not among the clusters to enrol/);
 }
 

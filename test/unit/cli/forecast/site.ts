@@ -145,7 +145,13 @@ export class Site {
     };
     return [
       ...['test', 'live'].map((namespace) =>
-        build(CLUSTER_AUDIT_POLICIES, namespace, policy, settings.policy ?? {}, buildSpec(rules)),
+        build(
+          CLUSTER_AUDIT_POLICIES,
+          namespace,
+          policy,
+          { log: 'disposable', ...settings.policy },
+          buildSpec(rules),
+        ),
       ),
       ...Object.entries(NAMESPACES).map(([name, namespace]) => {
         const own = { ...settings[name as ClusterName], ...(hasKcm && { policy }) };

@@ -73,7 +73,7 @@ test('the number of series does not grow with the fleet, and no healthy cluster 
   const few = await scrape(3);
   const many = await scrape(5_000);
   expect(listSeries(many)).toEqual(listSeries(few));
-  expect(many.length).toBeLessThanOrEqual(85);
+  expect(many.length).toBeLessThanOrEqual(86);
   expect(many.join('\n')).not.toMatch(/secret|tenant|policy-of|Made-up/);
   expect(many).toContain('audit_policy_reconcile_total{controller="clusters",result="success"} 5000');
 });

@@ -52,6 +52,7 @@ export class Site {
     this.#story = story;
     this.model = new RolloutModel(() => 0.5, story.settings ?? {}, [...namespaces]);
     this.model.hasConditionTimestamps = true;
+    this.model.logWaiver = 'disposable';
     this.model.hasKcm = members.some(({ hasKcm }) => hasKcm);
     this.model.canaryWave = story.isBare ? undefined : -1;
     this.model.onValues = ({ name, values }) => values === this.hash && this.updated.push(name);

@@ -1,0 +1,174 @@
+// `enrol --store` and `--log` on a real API server, with the real kubectl. The steps build on each other.
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { nameProof } from '../../../src/operator/plan/objects/shipping.ts';
+import { startFleet, type Fleet } from '../../shipper/fleet.ts';
+import { deploymentManifest } from '../../support/fleet.ts';
+import * as kinds from '../../support/kinds.ts';
+import { TestFolder } from '../../unit/cli/run.ts';
+
+const files = new TestFolder();
+const ROOT = dirname(files.write('README', ''));
+const STORE = ['--store', 'https://logs.example/otlp'];
+const WORKLOADS = 'audit/shipping/workloads.yaml';
+const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
+const edit = (path: string, from: string | RegExp, to: string) =>
+  writeFileSync(join(ROOT, path), read(path).replaceAll(from, to));
+const snapshot = () => globSync('**/*.yaml', { cwd: ROOT }).map((path) => [path, read(path)]);
+const readProof = () => /audit-log-shipped-\w+/.exec(read('audit/shipping/proof.yaml'))?.[0];
+const buildOwnLog = (path: string, hostPath: string) => ({
+  clusterConfiguration: {
+    apiServer: {
+      extraArgs: [
+        { name: 'audit-policy-file', value: '/etc/own.yaml' },
+        { name: 'audit-log-path', value: path },
+      ],
+      extraVolumes: [{ name: 'log', hostPath, mountPath: dirname(path) }],
+    },
+  },
+});
+
+let fleet: Fleet;
+const enrol = (folder: string, ...args: string[]) => fleet.run('enrol', join(ROOT, folder), ...args);
+const apply = (folder: string) => fleet.shell(`kubectl apply -k ${join(ROOT, folder)}`);
+async function enrolElsewhere(key: string, config?: object, kind?: string): Promise<void> {
+  const [namespace = '', name = ''] = key.split('/');
+  await fleet.create(key, config, kind);
+  await fleet.admin.create(
+    kinds.clusterDeployments(namespace),
+    deploymentManifest(name, { auditPolicy: 'own' }),
+  );
+}
+
+beforeAll(async () => {
+  fleet = await startFleet();
+  for (const key of ['fleet/staging', 'live/edge']) await fleet.create(key);
+});
+afterAll(async () => {
+  files.remove();
+  await fleet.stop();
+});
+
+test.each([
+  [[], '--log disposable'],
+  [['--store', 'https://user:hunter2@logs.example/otlp'], 'goes into Git'],
+  [['--store', 'https://logs.example/otlp?token=hunter2'], 'goes into Git'],
+  [['--store', 'logs.example'], 'HTTP or HTTPS'],
+  [[...STORE, '--log', 'disposable'], 'cannot be used with'],
+  [['--log', 'disposable', '--image', 'a'], '--image needs --store'],
+  [[...STORE, '--image', 'a b'], 'Write it like'],
+])('%j writes nothing', async (args, message) => {
+  const { code, text } = await enrol('audit', '-A', '--first', 'staging', ...args);
+  expect({ code, text }).toEqual({ code: 2, text: expect.stringContaining(message) as unknown });
+  expect(text).not.toContain('hunter2');
+  expect(existsSync(join(ROOT, 'audit'))).toBe(false);
+});
+
+test('--log annotates the policy, and a folder without that annotation can still be extended', async () => {
+  const args = ['-A', '--first', 'staging', '--soak', '1h'];
+  await enrol('audit', ...args, '--log', 'own-collector');
+  const annotated = read('audit/base/policy.yaml');
+  edit('audit/base/policy.yaml', /^.*auditpolicy.dev\/log.*\n/gm, '');
+  expect((await enrol('audit', ...args)).code).toBe(0);
+  expect((await enrol('audit', ...args, '--log', 'disposable')).code).toBe(0);
+  expect(read('audit/base/policy.yaml').replace(/"?disposable"?/, '')).toBe(
+    annotated.replace(/"?own-collector"?/, ''),
+  );
+  await apply('audit');
+});
+
+test("--store adds shipping to that folder with the operator's image, and ends the waiver", async () => {
+  const { code, out } = await enrol('audit', '-A', ...STORE);
+  expect(code).toBe(0);
+  expect(read('audit/base/policy.yaml')).not.toContain('auditpolicy.dev/log');
+  expect(read(WORKLOADS).match(/image: audit-policy-operator:\d/g)).toHaveLength(2);
+  await apply('audit');
+  await fleet.shell(/kubectl label .*/.exec(out)![0]);
+  expect(await fleet.shell('kubectl get clusters -A -l auditpolicy.dev/shipping=enabled -o name')).toMatch(
+    /staging.*edge/s,
+  );
+  expect(
+    (await fleet.shell('kubectl get clusterresourcesets,machinedrainrules -A -o name')).match(/\n/g),
+  ).toHaveLength(4);
+  await fleet.shell(`kubectl apply -f ${join(ROOT, WORKLOADS)}`);
+  expect((await fleet.run('validate', join(ROOT, 'audit'))).text).not.toMatch(/warning|error/);
+});
+
+test('a repeated run changes nothing', async () => {
+  const before = snapshot();
+  for (const args of [STORE, []]) expect((await enrol('audit', '-A', ...args)).code).toBe(0);
+  expect(snapshot()).toEqual(before);
+});
+
+test.each([
+  ['--store', 'https://other.example/otlp'],
+  ['--image', 'registry.example/operator@sha256:abc'],
+])('%s changes the manifests and the proof, and keeps edits and line ends', async (option, value) => {
+  edit(WORKLOADS, /\r?\n/g, '\r\n');
+  edit(WORKLOADS, '# - --ca-file', '- --ca-file');
+  const [before, set] = [readProof(), read('audit/shipping/set.yaml')];
+  await enrol('audit', '-A', option, value);
+  const text = read(WORKLOADS);
+  expect([text.includes(value), /^ +- --ca-file/m.test(text), /[^\r]\n/.test(text)]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  expect(readProof()).not.toBe(before);
+  expect([...new Set(text.match(/audit-log-shipped-\w+/g)), nameProof(text)]).toEqual([
+    readProof(),
+    readProof(),
+  ]);
+  expect(read('audit/shipping/set.yaml')).toBe(set);
+  await fleet.shell(`kubectl apply -f ${join(ROOT, WORKLOADS)}`);
+});
+
+test('an address that was edited by hand gets its proof from the next run', async () => {
+  const before = readProof();
+  edit(WORKLOADS, 'other.example', 'third.example');
+  await enrol('audit', '-A');
+  expect([readProof() === before, nameProof(read(WORKLOADS))]).toEqual([false, readProof()]);
+});
+
+test('clusters that are enrolled elsewhere ship their own log, unless they cannot', async () => {
+  await enrolElsewhere('team/own', buildOwnLog('/logs/api.log', '/srv/audit'));
+  await enrolElsewhere('team/odd', buildOwnLog('/logs/api.json', '/srv/audit'));
+  await enrolElsewhere('hosted/pods', undefined, 'K0smotronControlPlane');
+  const before = readProof();
+  const { out, text } = await enrol('audit', '-A');
+  expect(text).toMatch(/hosted\/pods: Skipped for shipping, because its control plane is hosted/);
+  expect(text).toMatch(/team\/odd: Skipped/);
+  expect(out.match(/kubectl label \S+ (.*?) auditpolicy/)?.[1]).toBe('-n team own');
+  expect(read(WORKLOADS).match(/--file=\/node\/srv\/audit\/api.log|path: \/srv\/audit\b/g)).toHaveLength(4);
+  expect(readProof()).not.toBe(before);
+  expect(await apply('audit')).not.toMatch(/clusterauditpolicy.* created/);
+  expect(existsSync(join(ROOT, 'audit/namespaces/hosted'))).toBe(false);
+  await fleet.shell(`kubectl apply -f ${join(ROOT, WORKLOADS)}`);
+});
+
+test('a namespace that only ships can get a cluster of the folder later', async () => {
+  await fleet.create('team/new');
+  expect((await enrol('audit', '-A')).code).toBe(0);
+  expect(await apply('audit')).toMatch(/clusterauditpolicy.*baseline created/);
+});
+
+test('a folder for a fleet with manifests of its own has only shipping, and leaves the sets of other folders alone', async () => {
+  await enrolElsewhere('solo/one');
+  for (let run = 0; run < 2; run++)
+    expect((await enrol('logs', '-A', ...STORE)).text).toMatch(
+      /Another folder already ships .* fleet, live and team/,
+    );
+  expect(globSync('*/*', { cwd: join(ROOT, 'logs') }).filter((path) => !path.startsWith('shipping'))).toEqual(
+    ['namespaces/solo'],
+  );
+  await apply('logs');
+});
+
+test('check names each cluster whose next edit would wait, with both remedies', async () => {
+  await fleet.shell('kubectl annotate clusterdeployment -n team odd auditpolicy.dev/log=disposable');
+  const { text } = await fleet.run('check', '-A');
+  expect(text).toMatch(
+    /warning: team\/own: the next edit waits.*enrol FOLDER -A --store URL.*"own-collector"/,
+  );
+  expect(text).not.toMatch(/team\/odd[^.]*the next edit waits, because it would delete/);
+});
