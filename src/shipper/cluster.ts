@@ -18,12 +18,15 @@ export function listOwnPods(client: KubeClient): Promise<unknown[]> {
   return listAll(client, PODS, { namespace: SHIPPING }, keep);
 }
 
+export function listApiServers(client: KubeClient): Promise<unknown[]> {
+  return listAll(client, PODS, { namespace: 'kube-system', labelSelector: 'component=kube-apiserver' }, keep);
+}
+
 export function findHolds(client: KubeClient): Promise<unknown> {
   return client.find(CONFIG_MAPS, HOLDS_NAME);
 }
 
 /** Cluster API repairs no Machine while another one drains, so a repair ends every hold. */
 export async function isRepairNeeded(client: KubeClient, nodes: readonly unknown[]): Promise<boolean> {
-  const scope = { namespace: 'kube-system', labelSelector: 'component=kube-apiserver' };
-  return needsRepair(nodes, await listAll(client, PODS, scope, keep), Date.now());
+  return needsRepair(nodes, await listApiServers(client), Date.now());
 }

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import type { Logger } from '../framework/observability/logger.ts';
-import { findLogs } from './find-logs.ts';
+import { findLogs, isPodLog } from './find-logs.ts';
 import { LogReader, type Sink } from './log-reader.ts';
 import { Progress } from './progress.ts';
 import type { State } from './state.ts';
@@ -55,10 +55,12 @@ export class Copier {
     for (const path of [...gone, ...found.keys()]) await attempt(() => this.#copyLog(path, found.get(path)));
     const isComplete =
       problems.length === saveProblems && [...this.#readers.values()].every((each) => each.isAtEnd);
-    await attempt(() => this.#progress.advance(isComplete ? startMs : undefined));
+    // Without a log, nothing says that the store has the node's events.
+    const isFound = this.hasLog() || [...found.keys()].some((path) => !isPodLog(path));
+    await attempt(() => this.#progress.advance(isComplete && isFound ? startMs : undefined));
     if (!this.hasLog() && problems.length === 0)
       problems.push(
-        `Found no audit log in ${folders.join(', ')}. Give this node's API server an audit policy, or mount its log's folder and add it with --folder.`,
+        `Found no audit log in ${folders.join(', ')}. Give this node's API server an audit policy, or mount its log's folder and add it with --folder. In a fleet, run "enrol" again.`,
       );
     return problems;
   }

@@ -10,6 +10,8 @@ export const REQUEST_RULES = [{ level: 'Request' }];
 /** An edit of `METADATA_RULES` that has no gap. */
 export const POD_BODY_RULES = [{ level: 'Request', resources: [{ resources: ['pods'] }] }, ...METADATA_RULES];
 export const NONE_FOR_BOB = [{ level: 'None', users: ['bob'] }, { level: 'Metadata' }];
+/** Lets an edit replace nodes that ship no log. */
+export const DISPOSABLE_LOG = { 'auditpolicy.dev/log': 'disposable' };
 
 export function policyManifest(name: string, rules: unknown, annotations: Json = {}): Json {
   return {

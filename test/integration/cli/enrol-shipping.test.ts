@@ -1,5 +1,5 @@
 // `enrol --store` and `--log` on a real API server, with the real kubectl. The steps build on each other.
-import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { nameProof } from '../../../src/operator/plan/objects/shipping.ts';
 import { startFleet, type Fleet } from '../../shipper/fleet.ts';
@@ -98,6 +98,14 @@ test('a repeated run changes nothing', async () => {
   const before = snapshot();
   for (const args of [STORE, []]) expect((await enrol('audit', '-A', ...args)).code).toBe(0);
   expect(snapshot()).toEqual(before);
+  expect((await fleet.run('diff', '-k', join(ROOT, 'audit'))).text).not.toContain('Every shipper restarts');
+});
+
+test('a folder whose shipping was deleted is rejected', async () => {
+  renameSync(join(ROOT, 'audit/shipping'), join(ROOT, 'away'));
+  const { code } = await enrol('audit', '-A');
+  renameSync(join(ROOT, 'away'), join(ROOT, 'audit/shipping'));
+  expect(code).toBe(2);
 });
 
 test.each([
@@ -107,7 +115,8 @@ test.each([
   edit(WORKLOADS, /\r?\n/g, '\r\n');
   edit(WORKLOADS, '# - --ca-file', '- --ca-file');
   const [before, set] = [readProof(), read('audit/shipping/set.yaml')];
-  await enrol('audit', '-A', option, value);
+  expect((await enrol('audit', '-n', 'live', option, value)).text).toContain('for every namespace');
+  expect((await fleet.run('diff', '-k', join(ROOT, 'audit'))).text).toContain('Every shipper restarts');
   const text = read(WORKLOADS);
   expect([text.includes(value), /^ +- --ca-file/m.test(text), /[^\r]\n/.test(text)]).toEqual([
     true,
@@ -156,7 +165,7 @@ test('a folder for a fleet with manifests of its own has only shipping, and leav
   await enrolElsewhere('solo/one');
   for (let run = 0; run < 2; run++)
     expect((await enrol('logs', '-A', ...STORE)).text).toMatch(
-      /Another folder already ships .* fleet, live and team/,
+      /A folder already ships .* fleet, live and team/,
     );
   expect(globSync('*/*', { cwd: join(ROOT, 'logs') }).filter((path) => !path.startsWith('shipping'))).toEqual(
     ['namespaces/solo'],

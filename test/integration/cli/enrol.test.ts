@@ -203,7 +203,15 @@ test("the user's file keeps its comments, and never replaces another policy", as
 });
 
 test('diff -k previews a folder, quotes an error of kubectl, and kubectl accepts the folder', async () => {
-  await runOn(server.server.kubeconfig, ['enroll', at('numbers'), '-n', '123', '--first', 'no']);
+  await runOn(server.server.kubeconfig, [
+    'enroll',
+    at('numbers'),
+    '-n',
+    '123',
+    '--first',
+    'no',
+    '--log=disposable',
+  ]);
   const reader = await Reader.start(server.server.kubeconfig);
   try {
     expect((await reader.run(`kubectl audit-policy diff -k ${at('numbers')}`)).out).toMatch(

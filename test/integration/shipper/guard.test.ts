@@ -161,6 +161,26 @@ test('a guard lets go when its node is uncordoned', async () => {
   expect(await guard.ended).toBe(0);
 });
 
+test('a node whose API server logs to a folder that is not mounted is held, although its shipper runs', async () => {
+  const replaceApiServer = async (...command: string[]) => {
+    await fleet.admin.delete(API_SERVER, { gracePeriodSeconds: '0' });
+    await fleet.admin.create(dirname(API_SERVER), {
+      metadata: { name: 'kube-apiserver-node-1', labels: { component: 'kube-apiserver' } },
+      spec: { nodeName: 'node-1', containers: [{ name: 'kube-apiserver', image: 'a', command }] },
+    });
+    await setReady(API_SERVER, 'True');
+  };
+  await replaceApiServer('--audit-policy-file=/etc/a.yaml', '--audit-log-path=/srv/audit.log');
+  await cordon(true);
+  const blind = await new ShipProcess(`${root}/blind`, [`--store=${store.url}`]).start();
+  const guard = await evictGuard(`${root}/blind`);
+  await guard.hold();
+  await cordon(false);
+  expect(await guard.ended).toBe(0);
+  await blind.stop();
+  await replaceApiServer('--audit-log-path=/srv/audit.log');
+});
+
 test('a node that does not audit is not held, even without a shipper', async () => {
   await cordon(true);
   const pod = `${root}/quiet/var/log/pods/kube-system_kube-apiserver-node-1_0a/kube-apiserver`;

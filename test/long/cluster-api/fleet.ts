@@ -8,7 +8,7 @@ import { type Kind, resourcePath, buildReference } from '../../cluster-api/kinds
 import { KubeadmStandIn, WAITING_MACHINE } from '../../cluster-api/kubeadm.ts';
 import type { ManagementCluster } from '../../cluster-api/management-cluster.ts';
 import type { Api } from '../../support/api.ts';
-import { policyManifest } from '../../support/fleet.ts';
+import { DISPOSABLE_LOG, policyManifest } from '../../support/fleet.ts';
 import { type ChartServer, serveChart } from '../../support/flux-charts.ts';
 import { asString } from '../../support/json.ts';
 import { auditPolicies, namespaces, helmReleases } from '../../support/kinds.ts';
@@ -99,7 +99,9 @@ export class Fleet {
       { level: 'Metadata' },
     ];
     const path = auditPolicies(this.namespace, POLICY);
-    const { metadata } = await this.api.apply(path, policyManifest(POLICY, rules), { fieldManager: 'test' });
+    const { metadata } = await this.api.apply(path, policyManifest(POLICY, rules, DISPOSABLE_LOG), {
+      fieldManager: 'test',
+    });
     const hash = await until(async () => {
       const { status } = await this.api.get(path);
       assert.equal(status?.observedGeneration, metadata.generation, 'the operator has not seen the policy');

@@ -110,7 +110,7 @@ async function addClusters(fleet: FolderFleet): Promise<void> {
 
 async function giveOtherRules(fleet: FolderFleet): Promise<void> {
   await fleet.follow('generate write-bodies');
-  const annotation = "  annotations: {auditpolicy.dev/canary-wave: '0'}\n";
+  const annotation = "  annotations: {auditpolicy.dev/canary-wave: '0', auditpolicy.dev/log: disposable}\n";
   fleet.repository.edit('audit/namespaces/edge-1/payments.yaml', 'metadata:\n', `$&${annotation}`);
   fleet.repository.edit('audit/namespaces/edge-1/kustomization.yaml', /$/, '  - payments.yaml\n');
   fleet.repository.edit(locateCluster('edge-1'), 'auditPolicy: baseline', 'auditPolicy: payments');

@@ -151,6 +151,9 @@ async function applyPolicy(site: Site): Promise<void> {
   const policy = preset.replace('    rules:\n', `$&      - {level: Metadata, users: [${site.namespace}]}\n`);
   writeFileSync(join(site.dir, 'audit.yaml'), `${policy}---\n${formatDocuments(buildDeployment('edge-1'))}`);
   await site.run('kubectl apply -n fleet -f audit.yaml');
+  await site.run(
+    'kubectl annotate -n fleet clusterauditpolicy baseline auditpolicy.dev/log=disposable --overwrite',
+  );
 }
 
 async function waitForInjection(site: Site, bootCount: number): Promise<string> {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildReference, type Kind, type Reference, resourcePath } from '../../cluster-api/kinds.ts';
 import type { Api } from '../../support/api.ts';
-import { deploymentManifest, policyManifest, releaseManifest } from '../../support/fleet.ts';
+import { DISPOSABLE_LOG, deploymentManifest, policyManifest, releaseManifest } from '../../support/fleet.ts';
 import { dig } from '../../support/json.ts';
 import * as kinds from '../../support/kinds.ts';
 import { type Operator, startOperator } from '../cluster-api/operator.ts';
@@ -97,7 +97,7 @@ export class Fleet {
       { level: 'Metadata' },
     ];
     const path = kinds.auditPolicies(this.namespace, POLICY);
-    const { metadata } = await this.api.apply(path, policyManifest(POLICY, rules), {
+    const { metadata } = await this.api.apply(path, policyManifest(POLICY, rules, DISPOSABLE_LOG), {
       fieldManager: 'test',
       force: true,
     });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FATAL } from '../../../cluster-api/kubeadm.ts';
-import { policyManifest } from '../../../support/fleet.ts';
+import { DISPOSABLE_LOG, policyManifest } from '../../../support/fleet.ts';
 import { formatDocuments } from '../../machines/manifests.ts';
 import { until } from '../until.ts';
 import type { Platform } from '../without-flux/platform.ts';
@@ -29,7 +29,10 @@ export async function testCanaryWave(p: Platform): Promise<void> {
   await applyPolicy(p, buildRules(FATAL));
   await expectStall(/Repair or resume .*change-now=/s);
 
-  p.files.write('copy.yaml', formatDocuments(policyManifest('copy', [{ level: 'Metadata' }])));
+  p.files.write(
+    'copy.yaml',
+    formatDocuments(policyManifest('copy', [{ level: 'Metadata' }], DISPOSABLE_LOG)),
+  );
   await p.run('kubectl apply -f copy.yaml');
   await p.run(
     `kubectl patch clusterdeployment ${STAGING} --type merge -p 'spec: {auditPolicy: copy}\nmetadata: {annotations: {auditpolicy.dev/paused: null}}'`,

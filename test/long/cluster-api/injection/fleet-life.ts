@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { deploymentManifest, policyManifest } from '../../../support/fleet.ts';
+import { DISPOSABLE_LOG, deploymentManifest, policyManifest } from '../../../support/fleet.ts';
 import { readSectionCommands } from '../../../support/reader.ts';
 import { formatDocuments } from '../../machines/manifests.ts';
 import { backdateCluster } from '../backdate.ts';
@@ -143,7 +143,10 @@ async function expectBoots(p: Platform, cluster: string, expected: number, actio
 
 function applyPolicy(p: Platform, name: string, user: string, canaryWave = '-1'): Promise<void> {
   const rules = [{ level: 'Metadata', users: [user] }, { level: 'Metadata' }];
-  return apply(p, policyManifest(name, rules, { 'auditpolicy.dev/canary-wave': canaryWave }));
+  return apply(
+    p,
+    policyManifest(name, rules, { ...DISPOSABLE_LOG, 'auditpolicy.dev/canary-wave': canaryWave }),
+  );
 }
 
 function enrol(p: Platform, name: string, annotations: Record<string, string>): Promise<void> {

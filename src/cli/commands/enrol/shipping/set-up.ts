@@ -89,7 +89,7 @@ export function planShipping(
   );
   if (foreign.length > 0)
     warnings.push(
-      `Another folder already ships the logs of namespace ${formatList(foreign)}, so this folder does not. Change the address or the image there.`,
+      `A folder already ships the logs of namespace ${formatList(foreign)}, so this folder does not. Change the address or the image there. If it was this folder, list "../../${SHIPPING_FOLDER}" in the namespace's kustomization again.`,
     );
   const logs = able.flatMap(({ plane }) => (plane?.nodeLog?.startsWith('/') ? plane.nodeLog : []));
   return { namespaces: free, logs: [...new Set(logs)].sort(), warnings, steps: suggestLabels(able, survey) };
@@ -122,16 +122,21 @@ function suggestLabels(able: readonly SurveyedPlane[], { cache, namespace }: Sur
   ];
 }
 
-/** Creates or updates the folder `shipping`, and gives the proof the name of its settings. */
-export function writeShipping(folder: Folder, settings: ShippingSettings, site: Site): void {
+/** Creates or updates the folder `shipping`, and gives the proof the name of its settings. Returns the notes. */
+export function writeShipping(folder: Folder, settings: ShippingSettings, site: Site): string[] {
   const isNew = !hasShipping(folder);
   const locate = (name: string) => `${SHIPPING_FOLDER}/${name}`;
   for (const [name, text] of isNew ? Object.entries(SHIPPING_FILES) : []) folder.create(locate(name), text);
   const image = settings.image ?? (isNew ? findOperatorImage(site) : undefined);
   const [workloads, proof] = [locate('workloads.yaml'), locate('proof.yaml')];
-  const text = applySettings(folder.locate(workloads), folder.read(workloads) ?? '', { ...settings, image });
+  const before = folder.read(workloads) ?? '';
+  const text = applySettings(folder.locate(workloads), before, { ...settings, image });
   folder.replace(workloads, renameProof(text, nameProof(text)));
   folder.replace(proof, renameProof(folder.read(proof) ?? SHIPPING_FILES['proof.yaml'], nameProof(text)));
+  if (isNew || before.includes(nameProof(text))) return [];
+  return [
+    "The shipper's address, image or log folders have changed for every namespace of this folder. Each cluster's next edit waits until it has shipped again.",
+  ];
 }
 
 /** The image of another version may not understand the manifests. */
