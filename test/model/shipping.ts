@@ -108,8 +108,7 @@ export class Shipping {
 
 export const SHIPPING_EVENTS: Record<string, Event> = {
   'a cluster sets up shipping': ({ model }, cluster) => model.shipping.setUp(cluster),
-  'all clusters set up shipping': ({ clusters, model }) =>
-    clusters.forEach((each) => model.shipping.setUp(each)),
+  'all clusters set up shipping': ({ model }) => model.clusters.forEach((each) => model.shipping.setUp(each)),
   'a cluster opts in, but cannot reach the store': ({ model }, cluster) => model.shipping.label(cluster),
   'a cluster opts out of shipping': ({ model }, cluster) => model.shipping.label(cluster, null),
   'the store gets a new address': ({ model }, { namespace }) =>

@@ -2,7 +2,7 @@
 import { RELEASE } from '../../support/chart.ts';
 import { parseOutput } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
-import { deploymentManifest, METADATA_RULES, policyManifest } from '../../support/fleet.ts';
+import { deploymentManifest, DISPOSABLE_LOG, METADATA_RULES, policyManifest } from '../../support/fleet.ts';
 import {
   buildControlPlane,
   INJECTED,
@@ -21,7 +21,7 @@ import { readPolicySpec } from '../../../src/policy/content.ts';
 
 const DEFAULT = { defaultPolicy: 'baseline' };
 const REFERENCE = { auditPolicy: 'p' };
-const OPT_OUT = { metadata: { annotations: { 'auditpolicy.dev/default': 'false' } } };
+const OPT_OUT = { metadata: { annotations: { ...DISPOSABLE_LOG, 'auditpolicy.dev/default': 'false' } } };
 const TOPOLOGY = { spec: { topology: { classRef: { name: 'vendor' }, version: 'v1.36.0' } } };
 const { hash, yaml } = readPolicySpec(
   dig(policyManifest('p', METADATA_RULES), 'spec'),

@@ -2,7 +2,13 @@
 import { RELEASE } from '../../support/chart.ts';
 import { parseOutput } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
-import { deploymentManifest, POD_BODY_RULES, policyManifest, REQUEST_RULES } from '../../support/fleet.ts';
+import {
+  deploymentManifest,
+  DISPOSABLE_LOG,
+  POD_BODY_RULES,
+  policyManifest,
+  REQUEST_RULES,
+} from '../../support/fleet.ts';
 import {
   buildControlPlane,
   INJECTION_LABELS,
@@ -202,6 +208,10 @@ test('the commands that remove injection delete nothing while a policy is inject
 
 test('clearing and release take the policies back, and then nothing is left', async () => {
   const finishAll = (...names: string[]) => names.map((name) => fleet.finishWhen(name, false));
+  for (const name of ['edge-1', 'staging', 'early', 'plain', 'late'])
+    await s.api.mergePatch(clusterDeployments(s.namespace, name), {
+      metadata: { annotations: DISPOSABLE_LOG },
+    });
   await Promise.all([reader.follow(GUIDE, 'Take the policy back'), ...finishAll('edge-1')]);
   await s.operator.stop();
   await server.release.uninstall();

@@ -70,6 +70,7 @@ export class Platform {
   copyExample(): void {
     const { files } = this;
     files.copyFromProject('examples/argo-cd/fleet');
+    files.edit('policy.yaml', 'annotations: {', '$&auditpolicy.dev/log: disposable, ');
     files.edit('class.yaml', 'docker: {}', 'inMemory: {}');
     files.edit('class.yaml', '{backend: {docker: {}}}', JSON.stringify(WAITING_MACHINE));
     files.edit('edge-1.yaml', 'replicas: 3', 'replicas: 1');

@@ -41,7 +41,6 @@ async function install(p: Platform): Promise<void> {
   files.edit('edge-1.yaml', 'replicas: 1', `$&${LABELS}`);
   files.write('edge-2.yaml', files.read('edge-1.yaml').replaceAll('edge-1', 'edge-2').replace(GUARD, ''));
   await p.installOperator();
-  p.files.edit('policy.yaml', 'metadata:\n', '$&  annotations: {auditpolicy.dev/log: disposable}\n');
   await p.run('kubectl apply -f class.yaml -f policy.yaml');
   await p.run('kubectl apply -f edge-1.yaml -f edge-2.yaml -l auditpolicy.dev/delivery');
   await p.run('kubectl wait cluster/edge-2 --for=condition=ControlPlaneAvailable --timeout=10m');
