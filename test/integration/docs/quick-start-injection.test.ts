@@ -1,7 +1,9 @@
 // Pastes the guides from `helm install` to "Done", with the real chart, operator and plugin. Cluster API is simulated.
 // The long test `machines` runs the quick start's last step, which needs a kubelet.
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fetchUpstreamCrds } from '../../control-plane/crds.ts';
+import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../../support/api.ts';
 import { ChartNode } from '../../support/chart-node.ts';
@@ -64,6 +66,7 @@ beforeAll(async () => {
   server = await startControlPlane();
   api = await apiFromKubeconfig(server.kubeconfig);
   await installCrdFiles(api, (await fetchUpstreamCrds()).slice(1));
+  await installCrdFiles(api, await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-shipping.lock')));
   await installControlPlaneCrds(api);
   node = new ChartNode(api, program, 500);
   reader = await Reader.start(server.kubeconfig);
@@ -77,11 +80,11 @@ afterAll(async () => {
   await server.stop();
 });
 
-test('six commands update each of twelve clusters once, staging first', async () => {
+test('the installation and six commands update each of twelve clusters once, staging first', async () => {
   const install =
     readSectionCommands('docs/install.md').find((each) => each.startsWith('helm install')) ?? 'false';
   expect(await reader.run(install)).toMatchObject({ code: 0 });
-  expect(STEPS).toHaveLength(5);
+  expect(STEPS).toHaveLength(6);
   for (const [index, { command, output }] of STEPS.entries()) {
     const answer = await paste(command);
     expect(answer).toEqual({

@@ -62,6 +62,7 @@ test('diff -f warns about an edit that removes or misspells the annotation', asy
 });
 
 test('behind a paused staging cluster, the printed command tests on one cluster, and that releases the other', async () => {
+  await kubectl('annotate clusterdeployment --all auditpolicy.dev/log=disposable');
   await kubectl('annotate clusterdeployment staging auditpolicy.dev/paused=true');
   const file = await generate('baseline');
   expect(await diff(file)).toMatch(
