@@ -1,3 +1,4 @@
+import { type QuotedPolicy, quotePolicy } from '../../analysis/embedded/quote.ts';
 import { formatBareProblem, type Position, type Problem } from '../../policy/problem.ts';
 import { displayWidth, printable, printableLine } from './terminal.ts';
 
@@ -12,9 +13,10 @@ const LINE_BREAK = /\r\n|\r|\n/;
 /** The maximum number of problems shown per file. More than this suggests a repeated mistake or malicious input. */
 const MAX_SHOWN = 100;
 
-/** Formats each problem as `file:line:column: error: …`, followed by the source line and a caret. */
-export function formatProblems(source: Source, problems: readonly Problem[]): string {
-  const lines = splitLines(source);
+/** Formats each problem as `file:line:column: error: …`, followed by the source line and a caret. `policy` limits what is quoted. */
+export function formatProblems(source: Source, problems: readonly Problem[], policy?: QuotedPolicy): string {
+  if (problems.length === 0) return '';
+  const lines = createLineLookup(source, policy);
   const shown = problems
     .slice(0, MAX_SHOWN)
     .map((problem) => formatProblem(source.name, problem, lines, `${problem.severity}: `));
@@ -26,10 +28,10 @@ export function formatProblems(source: Source, problems: readonly Problem[]): st
 
 /** Formats a problem without its severity, for use in a message that already starts with `error:`. */
 export function formatUsageProblem(source: Source, problem: Problem): string {
-  return formatProblem(source.name, problem, splitLines(source), '');
+  return formatProblem(source.name, problem, createLineLookup(source, {}), '');
 }
 
-function formatProblem(file: string, problem: Problem, lines: readonly string[], severity: string): string {
+function formatProblem(file: string, problem: Problem, lines: LineLookup, severity: string): string {
   return formatWithExcerpt(
     file,
     problem.position,
@@ -47,22 +49,41 @@ export function splitLines(source: Source): readonly string[] {
   return lines;
 }
 
+/** Returns the text to quote for a 1-based line, or undefined if the line may have a secret. */
+export type LineLookup = (line: number) => string | undefined;
+
+const SECRET = /\bkind["']? *: *["']?Secret\b/;
+
+/** A line without a part of the policy is quoted whole, because a problem at that line concerns the enclosing object. */
+export function createLineLookup(source: Source, policy?: QuotedPolicy): LineLookup {
+  const lines = splitLines(source);
+  if (policy === undefined) return (line) => lines[line - 1] ?? '';
+  // After a syntax error, it is unknown which lines belong to the policy.
+  const isUnparsed = policy.text === undefined && policy.locate?.([], 'value') === undefined;
+  if (isUnparsed && SECRET.test(source.text)) return () => undefined;
+  const quote = quotePolicy(lines, policy);
+  return (line) => {
+    const whole = lines[line - 1] ?? '';
+    const part = quote(line) ?? whole;
+    return part.trim() === '' && part !== whole ? undefined : part;
+  };
+}
+
 /** Returns `file:line:column: message` followed by the source line and a caret, or just `file: message` if there is no position. */
 export function formatWithExcerpt(
   file: string,
   position: Position | undefined,
-  lines: readonly string[],
+  lines: LineLookup,
   message: string,
 ): string {
   if (position === undefined) return `${file}: ${message}`;
   const { line, column } = position;
-  const { text, caretAt } = extractExcerpt(lines[line - 1] ?? '', column);
+  const heading = `${file}:${line}:${column}: ${message}`;
+  const quoted = lines(line);
+  if (quoted === undefined) return heading;
+  const { text, caretAt } = extractExcerpt(quoted, column);
   const gutter = ' '.repeat(String(line).length);
-  return [
-    `${file}:${line}:${column}: ${message}`,
-    ` ${line} | ${text}`,
-    ` ${gutter} | ${' '.repeat(caretAt)}^`,
-  ].join('\n');
+  return [heading, ` ${line} | ${text}`, ` ${gutter} | ${' '.repeat(caretAt)}^`].join('\n');
 }
 
 /** Returns the part of a line around `column` (1-based, in code points), and the terminal column at which to draw the caret. */

@@ -175,8 +175,8 @@ async function diffAgainstFleet(names: readonly string[], options: Options, io: 
 
 function reportProblems(invalid: readonly CheckedPolicy[], io: Io): ExitCode {
   // Without a line, only the policy's name tells where a problem is. All copies of a base then have the same text.
-  const texts = invalid.map(({ problems, source, title }) =>
-    formatProblems(source.isBuilt ? { ...source, name: title } : source, problems),
+  const texts = invalid.map(({ problems, source, title, ...policy }) =>
+    formatProblems(source.isBuilt ? { ...source, name: title } : source, problems, policy),
   );
   for (const text of new Set(texts)) io.err(text);
   return EXIT.usage;

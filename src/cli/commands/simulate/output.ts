@@ -1,3 +1,4 @@
+import { blankAroundPolicy } from '../../../analysis/embedded/quote.ts';
 import { answerQuestions } from '../../../analysis/lint/questions.ts';
 import { locateRules, type AcceptedPolicy } from '../../../policy/content.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
@@ -43,7 +44,7 @@ export function renderHtmlReport(
   );
   const texts = policies.map((policy) => {
     const { findings = [], undecided = [], ignored = [] } = linted.get(policy) ?? {};
-    const { text } = policy.source;
+    const text = blankAroundPolicy(policy.source.text, policy);
     const running = policy.accepted?.policy ?? policy.running;
     const answers = running && answerQuestions(running);
     return { text, ruleLines: locateRules(policy), findings, undecided, ignored: ignored.length, answers };

@@ -31,7 +31,8 @@ export function formatTestReport(files: readonly TestFileResult[]): string {
 
 function formatFileResult(file: TestFileResult): string {
   const { source, policy } = file;
-  const problems = policy.accepted === undefined ? formatProblems(policy.source, policy.problems) : '';
+  const problems =
+    policy.accepted === undefined ? formatProblems(policy.source, policy.problems, policy) : '';
   return `${source.name}: ${policy.title}\n${problems}${file.tests.map((test) => formatTestResult(file, test)).join('')}`;
 }
 
