@@ -78,6 +78,15 @@ export function renderCollapsible(
   </details>`;
 }
 
+export function renderCaveats(caveats: readonly string[]): Html | false {
+  return (
+    caveats.length > 0 &&
+    html`<ul class="caveats">
+      ${caveats.map((text) => html`<li>${text}</li>`)}
+    </ul>`
+  );
+}
+
 export interface Column<T> {
   title: string;
   cell: (row: T) => HtmlValue;

@@ -1,5 +1,5 @@
 import { createActivityLabels } from '../simulate/evaluate/groups.ts';
-import { listDailyCaveats } from '../simulate/evaluate/log-notes.ts';
+import { listDailyCaveats, listLogDoubts } from '../simulate/evaluate/log-notes.ts';
 import type { Comparison, Simulation } from '../simulate/model/result.ts';
 import { formatRule, formatTime } from '../../text/format.ts';
 import { renderHeatMaps } from './heat-map.ts';
@@ -7,7 +7,7 @@ import { html, type Html } from './html.ts';
 import { renderLogDetails, summarizeLogSize } from './log.ts';
 import { renderLosses } from './losses.ts';
 import { renderBars, renderHeadline } from './overview.ts';
-import { listPolicyNames, listReportEntries } from './parts.ts';
+import { listPolicyNames, listReportEntries, renderCaveats } from './parts.ts';
 import { renderQuestions } from './questions.ts';
 import { renderRequesters } from './requesters.ts';
 import { type PolicyText, renderRules } from './rules.ts';
@@ -61,6 +61,7 @@ export function renderReportParts(
   const sections = listSections(simulation, texts, hasOptions);
   const header = html`<p class="note">Audit log: ${summarizeLogSize(log)}</p>
     ${lead ?? renderHeadline(listReportEntries(simulation), listComparisons(simulation), logComparison !== undefined)}
+    ${renderCaveats(listLogDoubts(log, hasOptions))}
     ${listDailyCaveats(log, hasOptions).map((text) => html`<p class="note">${text}</p>`)}
     ${renderNavigation(sections)}`;
   const [chart, ...rest] = sections.map(renderSection);

@@ -358,6 +358,9 @@ export const STYLE = css`
     white-space: nowrap;
   }
   .heat tr > :first-child {
+    position: sticky;
+    left: 0;
+    background: var(--ground);
     min-width: 10rem;
     padding-left: 0;
     text-align: left;

@@ -1,15 +1,15 @@
 import { toActivityGroup } from '../simulate/evaluate/groups.ts';
-import { describeRecordingPolicy, listDailyCaveats } from '../simulate/evaluate/log-notes.ts';
+import { describeRecordingPolicy, listDailyCaveats, listLogDoubts } from '../simulate/evaluate/log-notes.ts';
 import { describeBodyCaveats } from '../simulate/evaluate/saving-text.ts';
 import { getPolicyPrecision, totalBytes } from '../simulate/evaluate/reliability.ts';
 import { formatActor } from '../simulate/model/actors.ts';
 import type { Comparison, LogSummary, PolicyResult, Simulation } from '../simulate/model/result.ts';
-import { formatBytes, formatCount, formatNumber, formatShare } from '../../text/format.ts';
+import { formatBytes, formatNumber, formatShare } from '../../text/format.ts';
 import { html, type Html, type HtmlValue } from './html.ts';
 import { summarizeLogSize } from './log.ts';
 import { describeLoss, formatLostRequests, hasLosses } from './losses.ts';
 import { describeComparison, formatVolume, selectBestComparison } from './overview.ts';
-import { listPolicyNames, renderName, type ReportEntry } from './parts.ts';
+import { listPolicyNames, renderCaveats, renderName, type ReportEntry } from './parts.ts';
 
 /** One of the three key figures shown below the report's title. */
 interface KeyFigure {
@@ -41,16 +41,10 @@ export function renderSummary(
       ? [toSavingFigure(best, entries, simulation.logComparison !== undefined), toLossFigure(best, entries)]
       : [toEventsFigure(subject.result), toLargestAccountFigure(subject.result)]),
   ];
-  const caveats = listCaveats(simulation);
   return html`<h1>${formatTitle(simulation)}</h1>
     <p class="note">Audit log: ${summarizeLogSize(simulation.log)}</p>
     <dl class="key-figures">${figures?.map(renderFigure)}</dl>
-    ${
-      caveats.length > 0 &&
-      html`<ul class="caveats">
-        ${caveats.map((text) => html`<li>${text}</li>`)}
-      </ul>`
-    }`;
+    ${renderCaveats(listCaveats(simulation))}`;
 }
 
 function renderFigure({ label, value, detail, isWarning = false }: KeyFigure): Html {
@@ -111,11 +105,10 @@ function toLargestAccountFigure({ activities, written }: PolicyResult): KeyFigur
 }
 
 function listCaveats({ log, policies }: Simulation): string[] {
-  const { count } = log.problems;
   return [
     ...listDailyCaveats(log),
     policies.length > 0 && !isRecordingPolicyConfirmed(log) && describeRecordingPolicy(log),
-    count > 0 && `The figures exclude ${formatCount(count, 'unreadable part')} of the log.`,
+    ...listLogDoubts(log),
   ].filter((text) => text !== false);
 }
 

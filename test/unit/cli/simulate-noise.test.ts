@@ -168,12 +168,43 @@ test("users who connect through a proxy are listed by name, but rules are still 
 test('--suggest does not suggest any rules for a log that contains only requests from human users', async () => {
   const { code, out } = await simulate(
     '--suggest',
-    folder.write('people.log', toJsonLines(EVENTS.slice(-5))),
+    folder.write('people.log', toJsonLines(buildLog(times(2000, { user: { username: 'jane' } })))),
   );
   expect({ code, out }).toEqual({
     code: 0,
-    out: '# No suggestion: no routine activity accounts for 1 % or more of the output.\n',
+    out: '# No suggestion: no routine activity accounts for 1 % or more of the output.\n\n# Still recorded:\n#   jane get configmaps, 100 %: these requests are security-relevant.\n',
   });
+});
+
+describe.each([[[]], [['-f', POLICY]]])('--suggest %j does not call a log free of noise', (options) => {
+  const renewal = { user: machine('ops', 'a'), verb: 'update', requestURI: `${LEASES}/a` };
+  const suggest = async (text: string) =>
+    (await simulate('--suggest', ...options, folder.write('doubt.log', text))).out;
+
+  test.each([10, 20])('if the log has only %d events', async (events) => {
+    const out = await suggest(toJsonLines(buildLog(times(events, renewal))));
+    expect(out).toContain(`log has only ${events} events, which is too few to find all noise.`);
+    expect(out).not.toContain('no routine activity');
+  });
+
+  test('if the log is damaged', async () => {
+    const out = await suggest(
+      toJsonLines(buildLog(times(2001, { user: { username: 'jane' } }))).slice(0, -30),
+    );
+    expect(out).toContain('the log is damaged, so it may have more noise than was found.');
+    expect(out).not.toContain('no routine activity');
+  });
+});
+
+test('the summary of a damaged log warns about the damage', async () => {
+  const { out } = await simulate(folder.write('cut.log', toJsonLines(EVENTS).slice(0, -30)));
+  expect(out.split('\n\n')[0]).toContain('The log is damaged or incomplete.');
+});
+
+test('--suggest offers no change to a policy that records nothing', async () => {
+  const policy = folder.write('nothing.yaml', `${HEAD}rules: [{level: Metadata, users: [nobody]}]\n`);
+  const { out } = await simulate('--suggest', '-f', policy, folder.write('all.log', toJsonLines(EVENTS)));
+  expect(out).toBe('# No suggestion: the policy records nothing of this log.\n');
 });
 
 test('names in a log cannot inject a rule into the output of --suggest', async () => {

@@ -22,6 +22,8 @@ import {
   describeOtherSavings,
   SUGGESTION_RISK,
   describeDroppedDenials,
+  explainMissingRules,
+  findNoiseDoubt,
   formatPolicySaving,
   formatRuleSavings,
 } from '../../../logs/simulate/suggest/suggestion-text.ts';
@@ -31,12 +33,10 @@ import {
   type VerifiedSuggestion,
   withSuggestions,
 } from '../../../logs/simulate/suggest/suggestions.ts';
-import { formatList, formatRule, formatShare } from '../../../text/format.ts';
+import { capitalize, formatList, formatRule, formatShare } from '../../../text/format.ts';
 import { toCommentedYaml, withExplicitCoreGroup } from '../../output/policy-yaml.ts';
 import { printableLine } from '../../output/terminal.ts';
 import type { SimulatedPolicy } from './output.ts';
-
-const NO_NOISE = 'no routine activity accounts for 1 % or more of the output';
 
 /** Returns the YAML of a complete policy that drops the noisy events found in a log. */
 export function formatSuggestedPolicy(
@@ -49,12 +49,15 @@ export function formatSuggestedPolicy(
   const names = createActivityLabels(log);
   const retained = formatRetainedNoise(atFirst, found.rules, names);
   const saved = formatPolicySaving(atFirst, withoutBodies);
-  if (saved === undefined) return `# No suggestion: ${NO_NOISE}.\n${retained}`;
+  const whyNoRules = explainMissingRules(log, atFirst);
+  if (saved === undefined) return `# No suggestion: ${whyNoRules}.\n${retained}`;
   const heading = [
     'Records every request, except the noise found in this log.',
     `This policy saves ${saved}${atFirst.perDay ? ' of this log' : ''}.`,
     ...describeOtherSavings(found).map(printableLine),
-    found.rules.length > 0 ? formatTotalSaving(found.rules, atFirst) : `It drops no requests: ${NO_NOISE}.`,
+    found.rules.length > 0
+      ? formatTotalSaving(found.rules, atFirst, log)
+      : `It drops no requests: ${whyNoRules}.`,
   ].join('\n');
   const comments = [...annotateRules(found.rules, atFirst, names), annotateLastRule(found.policy, version)];
   const policy = {
@@ -102,9 +105,10 @@ export function formatSuggestedRules(
     tried.map(({ suggestion }) => suggestion),
   );
   const footer = formatRetainedNoise(result, tried, names, given) + formatSizeWarning(suggested);
-  if (tried.length === 0) return `${advice}# No ${once ? 'other ' : ''}suggestion: ${NO_NOISE}.\n${footer}`;
+  if (tried.length === 0)
+    return `${advice}# No ${once ? 'other ' : ''}suggestion: ${explainMissingRules(log, result)}.\n${footer}`;
   const comments = annotateRules(tried, given, names);
-  const all = formatTotalSaving(tried, given);
+  const all = formatTotalSaving(tried, given, log);
   // List the insertions from the bottom of the file to the top, so that the line numbers stay valid as the user pastes each one.
   const order = once
     ? '# Paste the rules below before making that change, or their line numbers will shift.\n'
@@ -129,10 +133,20 @@ function annotateRules(tried: readonly VerifiedSuggestion[], whole: PolicyResult
   });
 }
 
-function formatTotalSaving(tried: readonly VerifiedSuggestion[], whole: PolicyResult): string {
+function formatTotalSaving(
+  tried: readonly VerifiedSuggestion[],
+  whole: PolicyResult,
+  log: LogSummary,
+): string {
   const saved = tried.map((one) => one.saved);
   const dropsDenied = tried.some(({ suggestion }) => describeDroppedDenials(suggestion) !== '');
-  return `Together, these rules save ${formatRuleSavings(saved, whole)}.\n${SUGGESTION_RISK}${dropsDenied ? '' : '\nIn this log, they drop no denied requests.'}`;
+  const doubt = findNoiseDoubt(log);
+  return [
+    `Together, these rules save ${formatRuleSavings(saved, whole)}.`,
+    ...(doubt === undefined ? [] : [`${capitalize(doubt)}.`]),
+    SUGGESTION_RISK,
+    ...(dropsDenied ? [] : ['In this log, they drop no denied requests.']),
+  ].join('\n');
 }
 
 /** Explains how to omit the RequestReceived stage so that each request is recorded only once. */

@@ -17,6 +17,7 @@ import {
 } from '../../../text/format.ts';
 import {
   listDailyCaveats,
+  listLogDoubts,
   listLogNotes,
   formatLogProblem,
   describeRecordingPolicy,
@@ -64,6 +65,7 @@ function formatLogSummary(log: LogSummary, hasPolicy: boolean): string {
       ? 'The events have no timestamps, so there are no daily figures.'
       : `${formatTime(fromMs)} to ${formatTime(toMs)}: ${formatDuration(toMs - fromMs)}`,
     ...(hasPolicy ? [] : formatDailyFigures(log, EXACT)),
+    ...listLogDoubts(log),
     ...listDailyCaveats(log),
     ...listLogNotes(log),
     ...(hasPolicy ? [describeRecordingPolicy(log)] : []),

@@ -63,7 +63,6 @@ export function listLogNotes(log: LogSummary, hasOptions = true): string[] {
     [truncated, 'had no bodies because the bodies were too large for the API server or a collector'],
   ];
   return [
-    ...listClusterNotes(log, hasOptions),
     fields.length > 0 && `Events were extracted from ${formatList(fields)}.`,
     ...otherFiles.map(
       (other) => `${formatList(other.files)}: no audit event found. ${formatHint(other, hasOptions)}`,
@@ -74,6 +73,13 @@ export function listLogNotes(log: LogSummary, hasOptions = true): string[] {
       `Counted as the log of ${apiServers} API servers${hasOptions ? ' (--api-servers)' : ''}.`,
     bodiesFrom.length > 0 && `Sizes of missing bodies are estimated from ${formatList(bodiesFrom)}.`,
   ].filter((text) => text !== false);
+}
+
+/** Returns the warnings that make every figure doubtful. They belong beside the headline. */
+export function listLogDoubts(log: LogSummary, hasOptions = true): string[] {
+  const { count } = log.problems;
+  const damage = `The log is damaged or incomplete. The figures exclude ${formatCount(count, 'unreadable part')} of the log.`;
+  return [...(count > 0 ? [damage] : []), ...listClusterNotes(log, hasOptions)];
 }
 
 /** Returns a warning if the log has several clusters. */

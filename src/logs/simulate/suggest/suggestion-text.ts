@@ -1,12 +1,30 @@
-import { formatBytes, count, formatShare } from '../../../text/format.ts';
+import { formatBytes, count, formatCount, formatShare } from '../../../text/format.ts';
 import type { NoisePolicy } from './against-log.ts';
 import { choosePrecision, totalBytes } from '../evaluate/reliability.ts';
-import type { PolicyResult, RuleResult } from '../model/result.ts';
+import type { LogSummary, PolicyResult, RuleResult } from '../model/result.ts';
 import { formatChangedRequest } from '../evaluate/saving-text.ts';
-import type { Suggestion } from './suggestions.ts';
+import { MIN_CONCLUSIVE_EVENTS, type Suggestion } from './suggestions.ts';
 
 export const SUGGESTION_RISK =
   'These rules also drop denied requests, and requests from a compromised account.';
+
+/** Returns why the log may have noise that no suggested rule drops, or undefined if the log is conclusive. */
+export function findNoiseDoubt({ recorded, problems }: LogSummary): string | undefined {
+  if (problems.count > 0) return 'the log is damaged, so it may have more noise than was found';
+  if (recorded.events >= MIN_CONCLUSIVE_EVENTS) return undefined;
+  return `the log has only ${formatCount(recorded.events, 'event')}, which is too few to find all noise`;
+}
+
+/** Explains why no rule is suggested for the policy with this result. */
+export function explainMissingRules(log: LogSummary, { written }: PolicyResult): string {
+  if (written.events === 0) return 'the policy records nothing of this log';
+  return (
+    findNoiseDoubt(log) ??
+    (written.events < MIN_CONCLUSIVE_EVENTS
+      ? `the policy records only ${formatCount(written.events, 'event')} of this log, which is too few to find all noise`
+      : 'no routine activity accounts for 1 % or more of the output')
+  );
+}
 
 /** Returns a warning if a suggestion would drop denied requests from this log, or an empty string otherwise. */
 export function describeDroppedDenials({ activities }: Suggestion): string {
@@ -36,7 +54,7 @@ export function formatPolicySaving(
   whole = totalBytes(before),
 ): string | undefined {
   const bytes = totalBytes(before) - totalBytes(after);
-  if (bytes < whole * MIN_SHARE) return undefined;
+  if (bytes <= 0 || bytes < whole * MIN_SHARE) return undefined;
   return formatAmount(bytes, (before.perDay?.bytes ?? 0) - (after.perDay?.bytes ?? 0), whole);
 }
 

@@ -68,6 +68,8 @@ const MIN_ACTIVITY_SHARE = 0.001;
 const MIN_RULE_SHARE = 0.01;
 /** Fewer events than this do not establish a pattern. */
 const MIN_RULE_EVENTS = 20;
+/** In a shorter log, an activity can reach `MIN_RULE_SHARE` with too few events for a rule. */
+export const MIN_CONCLUSIVE_EVENTS = MIN_RULE_EVENTS / MIN_RULE_SHARE;
 const MAX_RULES = 10;
 
 const RECEIVED = 'RequestReceived';

@@ -76,6 +76,15 @@ describe('the report header', () => {
     );
   });
 
+  test.each([
+    [{ problems: { count: 1, first: [] } }, 'The log is damaged or incomplete.'],
+    [{ clusters: ['a', 'b'] }, 'The log has events from several clusters (a and b)'],
+  ])('the header of a report and of an embedded report warns about a log with %j', (change, warning) => {
+    const doubtful = { ...simulation(), log: { ...simulation().log, ...change } };
+    expect(stripMarkup(render(doubtful).split('</header>')[0] ?? '')).toContain(warning);
+    expect(stripMarkup(renderReportParts(doubtful, policyTexts()).header.toString())).toContain(warning);
+  });
+
   test('the report header shows the additional log volume when a policy records more', () => {
     const [comparison] = simulation().comparisons;
     if (comparison === undefined) throw new Error('nothing compared');
