@@ -1,6 +1,7 @@
-import { redactForLink } from './asked-event.ts';
 import { getElement } from './elements.ts';
 import { LINK_PREFIX, encodeLink, type PageState, parsePageState, decodeLink } from './link.ts';
+import { extractPolicy } from './read-policy.ts';
+import { redactRequest } from './redact-request.ts';
 
 /** Browsers rate-limit calls to the History API. */
 const SAVE_DELAY_MS = 200;
@@ -41,7 +42,13 @@ export function connectAddressBar({ read, restore, showExample }: Page): () => v
   button.hidden = !['http:', 'https:'].includes(location.protocol);
   button.onclick = async () => {
     const state = read();
-    const fragment = await encodeLink({ ...state, request: redactForLink(state.request) });
+    const text = extractPolicy(state.text);
+    if (text === undefined) {
+      status.textContent =
+        'The text has more than a policy, and the rest may be secret. Remove the rest to get a link.';
+      return;
+    }
+    const fragment = await encodeLink({ ...state, text, request: redactRequest(state.request) });
     if (fragment === undefined) {
       status.textContent = 'The policy is too long for a link. Send it as a file.';
       return;
@@ -50,7 +57,8 @@ export function connectAddressBar({ read, restore, showExample }: Page): () => v
     history.replaceState(state, '', fragment);
     try {
       await navigator.clipboard.writeText(location.href);
-      status.textContent = 'Link copied. It contains the policy and the request, but no log.';
+      status.textContent =
+        'Link copied. It contains the policy and what a rule can match of the request, but no log.';
     } catch {
       // The Clipboard API is unavailable without HTTPS.
       status.textContent = 'Copy the link from the address bar.';

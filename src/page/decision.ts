@@ -2,8 +2,8 @@ import { explain, type Explanation } from '../analysis/explain.ts';
 import { answerQuestions } from '../analysis/lint/questions.ts';
 import { toEventRequest } from '../analysis/request-parsing/audit-event.ts';
 import { listManifestFiles, predictRequests } from '../analysis/request-parsing/kubectl.ts';
-import { splitShellWords } from '../analysis/request-parsing/kubectl-line.ts';
 import { formatNote, UnclearRequest, toRequestUser } from '../analysis/request-parsing/request-spec.ts';
+import { findAccount, withImpliedGroups } from '../analysis/request-space/accounts.ts';
 import { describeRequest } from '../analysis/request-space/describe.ts';
 import type { PolicyContent } from '../policy/content.ts';
 import type { RequestAttributes } from '../policy/evaluate.ts';
@@ -11,7 +11,7 @@ import { html, type Html } from '../logs/report/html.ts';
 import { renderOmitted, renderHtmlTable } from '../logs/report/parts.ts';
 import { renderQuestions } from '../logs/report/questions.ts';
 import { quoteShellWord } from '../text/escape.ts';
-import { findFirstEvent, isEvent } from './asked-event.ts';
+import { findFirstEvent, isEvent, splitCommand } from './asked-request.ts';
 import { renderLineLink, asSentence } from './findings.ts';
 import type { AuditPolicy } from '../policy/types.ts';
 
@@ -59,7 +59,7 @@ export function renderDecisionView(content: PolicyContent, form: RequestForm): D
     rule: -1,
   });
   const policy = content.accepted?.policy ?? content.running;
-  if (policy === undefined) return toNotice('kube-apiserver cannot load this policy. Fix its errors first.');
+  if (policy === undefined) return toNotice('Your policy has errors. Fix them to see which rule decides.');
   try {
     const { requests, notes, args } = parseRequestForm(form, policy);
     const explained = requests.map((sent) => ({ ...sent, explanation: explain(policy, sent.request) }));
@@ -110,9 +110,9 @@ function parseRequestForm(
       args: ['--event', 'event.json'],
     };
   }
-  const who = toRequestUser({ ...(user === '' ? {} : { user }), groups });
-  // Strip a pasted shell prompt and any line-continuation backslashes. The browser has already removed or replaced the newlines.
-  const words = splitShellWords(request.replaceAll(/^\s*\$ |\\(?=\s|$)/g, ''));
+  const allGroups = [...new Set([...groups, ...listCertificateGroups(user)])];
+  const who = toRequestUser({ ...(user === '' ? {} : { user }), groups: allGroups });
+  const words = splitCommand(request);
   if (listManifestFiles(words).length > 0)
     throw new UnclearRequest(
       'this page cannot read the file of -f. Write, for example: kubectl create deployment web',
@@ -124,8 +124,14 @@ function parseRequestForm(
       .filter(({ isMain }) => isMain)
       .map(({ target, note }) => ({ request: { ...who, ...target }, when: note })),
     notes: notes.map((note) => formatNote(note, HINTS)),
-    args: [...userArgs, ...groups.flatMap((group) => ['--group', group]), '--', ...words],
+    args: [...userArgs, ...allGroups.flatMap((group) => ['--group', group]), '--', ...words],
   };
+}
+
+/** Returns the groups that a built-in account gets from its credentials, such as `system:nodes`. `explain` needs them as options. */
+function listCertificateGroups(user: string): string[] {
+  const implied = withImpliedGroups(user, []).groups;
+  return findAccount(user)?.groups.filter((group) => !implied.includes(group)) ?? [];
 }
 
 function isRecorded({ decision, stages }: Explanation): boolean {

@@ -4,7 +4,15 @@ import {
   type CompletionContext,
   type CompletionResult,
 } from '@codemirror/autocomplete';
-import { defaultKeymap, history, historyKeymap, isolateHistory, redo, undo } from '@codemirror/commands';
+import {
+  defaultKeymap,
+  history,
+  historyKeymap,
+  isolateHistory,
+  redo,
+  selectAll,
+  undo,
+} from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { type Diagnostic, lintGutter, nextDiagnostic, setDiagnostics } from '@codemirror/lint';
 import {
@@ -78,9 +86,8 @@ export class Editor {
     return this.#view.state.doc.toString();
   }
 
-  get isSelected(): boolean {
-    const { selection, doc } = this.#view.state;
-    return selection.main.from === 0 && selection.main.to === doc.length;
+  get hasSelection(): boolean {
+    return !this.#view.state.selection.main.empty;
   }
 
   /** Replaces `base` with `text` as a single undo step. If the editor no longer contains `base`, returns false without editing. */
@@ -113,6 +120,11 @@ export class Editor {
 
   redo(): void {
     redo(this.#view);
+  }
+
+  selectAll(): void {
+    this.#view.focus();
+    selectAll(this.#view);
   }
 
   select(line: number): void {

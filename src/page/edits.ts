@@ -1,5 +1,6 @@
 import type { RuleOutcome } from '../analysis/diff/changes.ts';
 import { diffPolicies } from '../analysis/diff/diff.ts';
+import { describeOtherChanges } from '../analysis/diff/outcome.ts';
 import { describeRequest } from '../analysis/request-space/describe.ts';
 import { formatErrors } from '../policy/problem.ts';
 import { html } from '../logs/report/html.ts';
@@ -9,15 +10,18 @@ import { readPolicy } from './read-policy.ts';
 export interface PolicyVersions {
   before: string;
   after: string;
+  /** Whether the user has selected `before` for the comparison. */
+  isBaselineChosen?: boolean;
 }
 
 const MAX_CHANGES = 50;
 
 /** Renders the requests that two policies log differently. Changes that leak data or lose events are listed first. */
-export function renderPolicyDiff({ before, after }: PolicyVersions): string {
+export function renderPolicyDiff({ before, after, isBaselineChosen }: PolicyVersions): string {
   if (before === after)
     return html`<p>
-      Nothing yet. Edit the policy to see which requests the log would lose or gain.
+      ${isBaselineChosen ? 'The two policies are identical.' : 'Nothing yet.'} Edit the policy to see which
+      requests the log would lose or gain.
     </p>`.toString();
   const { accepted, running, problems } = readPolicy(before);
   const [old, now] = [accepted?.policy ?? running, readPolicy(after).accepted?.policy];
@@ -47,7 +51,11 @@ export function renderPolicyDiff({ before, after }: PolicyVersions): string {
           : html`<b class="leak">leak of ${leaked}</b> ${describeRequest(request)}`,
     },
     { title: 'Before', cell: (change) => formatRuleOutcome(change.before) },
-    { title: 'Now', cell: (change) => formatRuleOutcome(change.after) },
+    {
+      title: 'Now',
+      cell: (change) =>
+        [formatRuleOutcome(change.after), ...describeOtherChanges(change.before, change.after)].join(', '),
+    },
   ])}
   ${renderOmitted(changes.length - MAX_CHANGES, 'change')}
   ${

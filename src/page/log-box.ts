@@ -1,16 +1,12 @@
-import type { PolicyVersions } from './edits.ts';
 import { getElement, onFilesSelected, updateElements } from './elements.ts';
-import type { LogTaskOutput } from './log.ts';
+import type { LogTaskInput, LogTaskOutput } from './log.ts';
 import { selectTab } from './tabs.ts';
 import { TaskWorker } from './task-worker.ts';
 
 /** The first minute of an audit log, gzipped and base64-encoded. The build injects this value. */
 declare const __EXAMPLE_LOG__: string;
 
-export interface EditedPolicy extends PolicyVersions {
-  /** True if the editor contains an unmodified example rather than the user's own policy. */
-  isExample: boolean;
-}
+type EditedPolicy = Pick<LogTaskInput, 'text' | 'before' | 'isExample'>;
 
 /** The panel where the user loads an audit log and sees its statistics. */
 export class LogPanel {
@@ -21,9 +17,7 @@ export class LogPanel {
   #files: readonly File[] = [];
   #logId = 0;
   #hasLog = false;
-  #policy: EditedPolicy = { before: '', after: '', isExample: true };
-  /** The most recently loaded example policy. It is never used as a baseline, because it is not what the user's cluster runs. */
-  #example = '';
+  #policy: EditedPolicy = { text: '', before: undefined, isExample: true };
 
   constructor(onBusy: (name: string, isBusy: boolean) => void, onLog: () => void) {
     this.#onLog = onLog;
@@ -50,7 +44,6 @@ export class LogPanel {
   setPolicy(policy: EditedPolicy): void {
     this.#policy = policy;
     getElement('show-policy', HTMLElement).hidden = policy.isExample;
-    if (policy.isExample) this.#example = policy.after;
     this.#requestAnalysis();
   }
 
@@ -65,14 +58,11 @@ export class LogPanel {
 
   #requestAnalysis(): void {
     if (this.#files.length === 0) return;
-    const { before, after, isExample } = this.#policy;
     const price = this.#price.valueAsNumber;
     this.#worker.submit({
       logId: this.#logId,
       files: this.#files,
-      text: after,
-      isExample,
-      before: before === this.#example ? undefined : before,
+      ...this.#policy,
       pricePerGb: price >= 0 ? price : undefined,
     });
   }

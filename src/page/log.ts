@@ -1,3 +1,4 @@
+import { blankAroundPolicy } from '../analysis/embedded/quote.ts';
 import { inferBodyPolicy } from '../logs/simulate/suggest/keep-bodies.ts';
 import { locateRules } from '../policy/content.ts';
 import { html, type Html } from '../logs/report/html.ts';
@@ -16,7 +17,7 @@ export interface LogTaskInput {
   logId: number;
   files: readonly File[];
   text: string;
-  /** True if the text is an unmodified example, in which case only the log is analyzed. */
+  /** True if the text is the example that the page starts with, in which case only the log is analyzed. */
   isExample: boolean;
   /** The user's policy before it was edited. */
   before: string | undefined;
@@ -64,8 +65,8 @@ export async function analyzeLog(input: LogTaskInput, emit: (output: LogTaskOutp
   const simulate = createSimulator(log, { pricePerGb });
   if (isExample) {
     const [alone, noise] = [simulate({ policies: [] }), suggestNoisePolicy(simulate)];
-    const offer = renderNoiseOffer(noise, inferBodyPolicy(log.table.rows), alone.log, text);
-    emit({ ...renderOutput(alone, [], offer, renderNoiseHeadline(noise)), base: text });
+    const offer = renderNoiseOffer(noise, inferBodyPolicy(log.table.rows), alone.log, text, simulate);
+    emit({ ...renderOutput(alone, [], offer, renderNoiseHeadline(noise, alone.log)), base: text });
     return;
   }
   if (policy === undefined) {
@@ -80,8 +81,9 @@ export async function analyzeLog(input: LogTaskInput, emit: (output: LogTaskOutp
   const result = computeSimulation(log, context);
   // Compare with the log itself to find lost events, because the unedited policy may already drop the same requests.
   const simulation = { ...result, logComparison: compareWithLog(simulate, policy) };
+  const source = { text: blankAroundPolicy(text, content), ruleLines, findings: [] };
   // Send the savings estimate first, because computing the suggestions doubles the running time.
-  const { headline, chart, report } = renderOutput(simulation, [{ text, ruleLines, findings: [] }], html``);
+  const { headline, chart, report } = renderOutput(simulation, [source], html``);
   emit({ status: '', headline, chart, report });
   const suggestions = html`${old && renderEditSavings(simulate({ policies: [old, policy] }))}
   ${renderSuggestions(policy, content, text, simulate)}`;

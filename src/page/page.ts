@@ -4,6 +4,7 @@ import type { RequestForm } from './decision.ts';
 import { handleResultClicks } from './edit-buttons.ts';
 import { Editor } from './editor.ts';
 import { getElement, onFilesSelected, updateElements } from './elements.ts';
+import { countEvents, hasRules, isPolicyFile, isWholePolicy } from './input-kind.ts';
 import { LogPanel } from './log-box.ts';
 import { connectTabs, isTabSelected, selectTab } from './tabs.ts';
 import { TaskWorker } from './task-worker.ts';
@@ -15,14 +16,11 @@ const EXAMPLES = JSON.parse(strFromU8(gunzipSync(Buffer.from(__EXAMPLES__, 'base
   string
 >;
 
-/** The number of bytes to read in order to distinguish a log from a policy. */
-const HEAD_BYTES = 64 * 1024;
-const MAX_POLICY_BYTES = 1024 * 1024;
-/** Matches text that identifies a log: an `auditID` key, or a NUL byte, which indicates a compressed file. */
-const LOG_MARKER = /auditID|\0/;
-/** Matches the `auditID` JSON key, even if the event is embedded in another JSON string and its quotes are escaped. */
-const EVENT_IDS = /auditID\\*"\s*:/g;
-const MANIFEST_HEADER = /^[ \t{]*["']?(?:apiVersion|kind)["']? *:/m;
+const [FIRST_EXAMPLE = ''] = Object.values(EXAMPLES);
+const PASTED = 'the pasted policy';
+
+/** Reports whether replacing a text would lose nothing of the user's. */
+const isDisposable = (text: string): boolean => text.trim() === '' || Object.values(EXAMPLES).includes(text);
 
 export function startPage(): void {
   const main = getElement('main', HTMLElement);
@@ -30,6 +28,8 @@ export function startPage(): void {
   const copy = getElement('copy', HTMLButtonElement);
   const fixAll = getElement('fix-all', HTMLButtonElement);
   const compared = getElement('compared', HTMLElement);
+  const status = getElement('link-status', HTMLElement);
+  const removeMinimum = getElement('remove-minimum', HTMLButtonElement);
   const request = getElement('request', HTMLInputElement);
   const user = getElement('user', HTMLInputElement);
   const groups = getElement('groups', HTMLInputElement);
@@ -37,6 +37,10 @@ export function startPage(): void {
   const busy = new Set<string>();
   /** The baseline text that edits are compared with. */
   let before = '';
+  /** A baseline that the user has chosen stays when another policy is loaded. */
+  let isBaselineChosen = false;
+  const hasOwnBaseline = (): boolean => isBaselineChosen || !isDisposable(before);
+  let isExampleChosen = false;
   let minimumYaml: string | undefined;
 
   const onBusy = (name: string, isBusy: boolean): void => {
@@ -75,9 +79,14 @@ export function startPage(): void {
     checker.submit({ ...readInput(), asked: readForm() });
   };
   const compare = (): void => {
-    const after = editor.text;
-    comparer.submit({ before, after });
-    logBox.setPolicy({ before, after, isExample: Object.values(EXAMPLES).includes(after) });
+    const { text } = editor;
+    comparer.submit({ before, after: text, isBaselineChosen });
+    logBox.setPolicy({
+      text,
+      // An example is not what the user's cluster runs, so savings are not measured against it.
+      before: hasOwnBaseline() ? before : undefined,
+      isExample: text === FIRST_EXAMPLE && !isExampleChosen,
+    });
   };
   const onChange = (): void => {
     copy.textContent = 'Copy';
@@ -88,23 +97,31 @@ export function startPage(): void {
     check();
     compare();
   };
-  const editor = new Editor(onChange, (text) => void setBaseline(text, 'the pasted policy'));
-  const setBaseline = (text: string, name: string): string => {
+  const setBaseline = (text: string, name: string): void => {
     before = text;
     compared.textContent = name;
-    return text;
   };
+  /** Makes a pasted policy the baseline, unless that would end a comparison with the user's own policy. */
+  const adoptPasted = (text: string): void => {
+    if (!hasOwnBaseline()) setBaseline(text, PASTED);
+    else if (compared.textContent === PASTED) compared.textContent = 'the first pasted policy';
+  };
+  const editor = new Editor(onChange, adoptPasted);
   const compareWith = (text: string, name: string): void => {
+    isBaselineChosen = true;
     setBaseline(text, name);
     compare();
   };
   const load = (text: string, name: string): void => {
     selectTab('policy');
-    editor.replaceAll(setBaseline(text, name));
+    if (!isBaselineChosen) setBaseline(text, name);
+    editor.replaceAll(text);
   };
   const start = (text: string, name: string): void => {
     selectTab('policy');
-    editor.reset(setBaseline(text, name));
+    isBaselineChosen = false;
+    setBaseline(text, name);
+    editor.reset(text);
   };
   const saveState = connectAddressBar({
     read: () => ({ text: editor.text, ...readForm() }),
@@ -112,7 +129,7 @@ export function startPage(): void {
       [request.value, user.value, groups.value] = [state.request, state.user, state.groups];
       start(state.text, name);
     },
-    showExample: () => start(Object.values(EXAMPLES)[0] ?? '', 'the first example'),
+    showExample: () => start(FIRST_EXAMPLE, 'the first example'),
   });
   /** Sends a single pasted audit event to the request field, and multiple events to the log panel. */
   const routeEvents = (text: string, events: number): void => {
@@ -128,7 +145,7 @@ export function startPage(): void {
   /** Loads the files that look like policies, and opens the remaining files as a log. */
   const open = async (files: readonly File[], onPolicy = load): Promise<void> => {
     const isExpected = files.length === 1 && isTabSelected('policy');
-    const arePolicies = await Promise.all(files.map((file) => isPolicy(file, isExpected)));
+    const arePolicies = await Promise.all(files.map((file) => isPolicyFile(file, isExpected)));
     const [policy, other] = files.filter((_, index) => arePolicies[index]);
     const logs = files.filter((_, index) => !arePolicies[index]);
     if (policy) {
@@ -140,21 +157,38 @@ export function startPage(): void {
   };
 
   example.prepend(...Object.keys(EXAMPLES).map((name) => new Option(name)));
-  example.onchange = () => load(EXAMPLES[example.value] ?? '', `the example “${example.value}”`);
+  example.onchange = () => {
+    isExampleChosen = true;
+    load(EXAMPLES[example.value] ?? '', `the example “${example.value}”`);
+  };
   for (const input of [request, user, groups]) input.oninput = check;
   onFilesSelected('open', open);
-  onFilesSelected('open-minimum', async ([file]) => {
+  const setMinimum = async (file?: File): Promise<void> => {
     minimumYaml = file && (await readTextFile(file));
+    removeMinimum.hidden = file === undefined;
+    removeMinimum.textContent = `Remove ${file?.name ?? ''}`;
     check();
-  });
+  };
+  onFilesSelected('open-minimum', ([file]) => setMinimum(file));
+  removeMinimum.onclick = () => {
+    // Move the focus, because the button disappears.
+    getElement('open-minimum', HTMLElement).focus();
+    void setMinimum();
+  };
   onFilesSelected('compare-file', (files) => open(files, compareWith));
   getElement('compare-now', HTMLButtonElement).onclick = () =>
     compareWith(editor.text, 'an earlier version of your policy');
   fixAll.onclick = () => fixer.submit(readInput());
   getElement('undo', HTMLButtonElement).onclick = () => editor.undo();
   copy.onclick = async () => {
-    await navigator.clipboard.writeText(editor.text);
-    copy.textContent = 'Copied';
+    try {
+      await navigator.clipboard.writeText(editor.text);
+      copy.textContent = 'Copied';
+    } catch {
+      // The Clipboard API is unavailable without HTTPS.
+      editor.selectAll();
+      status.textContent = 'The policy is selected. Copy it with Ctrl+C or the menu of your browser.';
+    }
   };
 
   connectTabs();
@@ -162,26 +196,33 @@ export function startPage(): void {
   // Handle undo outside the editor too, because the editor does not have the focus after a fix is applied or an example is loaded.
   document.addEventListener('keydown', (event) => {
     const isUndoKey = (event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'z';
-    if (!isUndoKey || event.target === editor.element || event.target instanceof HTMLInputElement) return;
+    const hasOwnUndo = event.target === editor.element || event.target instanceof HTMLInputElement;
+    if (!isUndoKey || hasOwnUndo || !isTabSelected('policy')) return;
     event.preventDefault();
     if (event.shiftKey) editor.redo();
     else editor.undo();
   });
-  // A pasted policy replaces the editor's text, because inserting it into the middle of an example would produce invalid YAML.
+  /** A whole policy replaces an example. Elsewhere it replaces only a selection, and is never inserted into another policy. */
+  const pastePolicy = (event: ClipboardEvent, text: string): void => {
+    const isInEditor = event.target === editor.element;
+    const isReplaced = isDisposable(editor.text);
+    if (!isReplaced && isInEditor && (editor.hasSelection || !hasRules(editor.text))) return;
+    event.preventDefault();
+    selectTab('policy');
+    if (isReplaced) {
+      adoptPasted(text);
+      editor.replaceAll(text);
+    } else
+      status.textContent = 'Nothing was pasted. To replace your policy, select all of it and paste again.';
+  };
   const onPaste = (event: ClipboardEvent): void => {
+    if (event.target instanceof HTMLInputElement) return;
     const text = event.clipboardData?.getData('text/plain').replace(/\r\n?/g, '\n') ?? '';
-    const events = text.match(EVENT_IDS)?.length ?? 0;
-    if (events > 0 && !(event.target instanceof HTMLInputElement)) {
+    const events = countEvents(text);
+    if (events > 0) {
       event.preventDefault();
       routeEvents(text, events);
-      return;
-    }
-    const isPart =
-      event.target instanceof HTMLInputElement ||
-      (event.target === editor.element && !editor.isSelected && editor.text !== before);
-    if (isPart || !MANIFEST_HEADER.test(text)) return;
-    event.preventDefault();
-    load(text, 'the pasted policy');
+    } else if (isWholePolicy(text)) pastePolicy(event, text);
   };
   const onDrop = (event: DragEvent): void => {
     const files = [...(event.dataTransfer?.files ?? [])];
@@ -193,17 +234,6 @@ export function startPage(): void {
   document.addEventListener('paste', onPaste, { capture: true });
   document.addEventListener('drop', onDrop, { capture: true });
   document.addEventListener('dragover', (event) => event.preventDefault());
-}
-
-/** Reports whether a file is small, readable and has no audit events. Unless `isExpected` is set, it must also look like a manifest. */
-async function isPolicy(file: File, isExpected: boolean): Promise<boolean> {
-  const head = await file
-    .slice(0, HEAD_BYTES)
-    .text()
-    .catch(() => '\0');
-  return (
-    file.size <= MAX_POLICY_BYTES && !LOG_MARKER.test(head) && (isExpected || MANIFEST_HEADER.test(head))
-  );
 }
 
 /** Normalizes line endings in the same way as the editor. */

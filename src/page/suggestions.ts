@@ -6,7 +6,7 @@ import type { PolicyContent } from '../policy/content.ts';
 import { POLICY_API_VERSION, POLICY_KIND } from '../policy/decode/policy.ts';
 import type { AuditPolicy } from '../policy/types.ts';
 import { html, type Html } from '../logs/report/html.ts';
-import { renderHtmlTable } from '../logs/report/parts.ts';
+import { renderCaveats, renderHtmlTable } from '../logs/report/parts.ts';
 import type { NoisePolicy, Simulator } from '../logs/simulate/suggest/against-log.ts';
 import { suggestPolicyChanges } from '../logs/simulate/suggest/against-policy.ts';
 import { describeActivities, createActivityLabels } from '../logs/simulate/evaluate/groups.ts';
@@ -15,13 +15,15 @@ import type { LogSummary, PolicyResult } from '../logs/simulate/model/result.ts'
 import {
   SUGGESTION_RISK,
   describeDroppedDenials,
+  explainMissingRules,
+  findNoiseDoubt,
   formatPolicySaving,
   formatRuleSavings,
 } from '../logs/simulate/suggest/suggestion-text.ts';
-import type { VerifiedSuggestion } from '../logs/simulate/suggest/suggestions.ts';
+import { type VerifiedSuggestion, withSuggestions } from '../logs/simulate/suggest/suggestions.ts';
 import { printableLine } from '../text/escape.ts';
 import { formatBytes, count, formatList, formatRule, formatShare } from '../text/format.ts';
-import { renderEditButton } from './findings.ts';
+import { asSentence, renderEditButton } from './findings.ts';
 import { computeEdit, readPolicy } from './read-policy.ts';
 
 /** A suggested change that reduces log volume. If `edit` is missing, the user must make the change manually. */
@@ -31,20 +33,26 @@ interface SuggestionRow {
   edit?: Edit | undefined;
 }
 
-export function renderNoiseHeadline({ left: { atFirst, withRules }, rules }: NoisePolicy): Html {
+export function renderNoiseHeadline(
+  { left: { atFirst, withRules }, rules }: NoisePolicy,
+  log: LogSummary,
+): Html {
   const whole = totalBytes(atFirst);
   const size = atFirst.perDay ? `${formatBytes(atFirst.perDay.bytes)} per day` : formatBytes(whole);
   const share = formatShare(whole - totalBytes(withRules), whole);
-  const noise =
-    rules.length > 0 ? html`<strong>${share}</strong> of it is noise` : 'No noise was found in it';
+  const doubt = findNoiseDoubt(log);
+  const withoutRules = doubt === undefined ? 'No noise was found in it' : 'Its share of noise is unknown';
+  const noise = rules.length > 0 ? html`<strong>${share}</strong> of it is noise` : withoutRules;
   const [cost, costLeft = 0] = [atFirst.costPerDay, withRules.costPerDay];
   return html`<h1>Your log: <strong>${size}</strong>. ${noise}</h1>
     ${
       cost !== undefined &&
       html`<p class="lead">
-        It costs ${cost.toFixed(2)} per day, ${(cost - costLeft).toFixed(2)} of that for noise
+        It costs ${cost.toFixed(2)} per
+        day${rules.length > 0 && `, ${(cost - costLeft).toFixed(2)} of that for noise`}
       </p>`
-    }`;
+    }
+    ${doubt !== undefined && renderCaveats([asSentence(doubt)])}`;
 }
 
 /** Offers to replace the editor's text with a generated policy that filters out the noisy requests in the log. */
@@ -53,11 +61,12 @@ export function renderNoiseOffer(
   bodyPolicy: AuditPolicy | undefined,
   log: LogSummary,
   replaced: string,
+  simulate: Simulator,
 ): Html {
-  const saved = formatPolicySaving(left.atFirst, left.withRules);
-  if (rules.length === 0 || saved === undefined)
+  if (rules.length === 0)
     return html`<p class="note">
-      No routine activity reaches 1 % of this log. Paste a policy to see what it would record.
+      No rule is suggested: ${explainMissingRules(log, left.atFirst)}. Paste a policy to see what it would
+      record.
     </p>`;
   const rows = rules.map((rule) => buildRuleRow(rule, left.atFirst, log));
   const head = { apiVersion: POLICY_API_VERSION, kind: POLICY_KIND };
@@ -66,10 +75,18 @@ export function renderNoiseOffer(
 ${stringify({ ...head, ...rest }, { aliasDuplicateObjects: false })}`;
   const changes = rules.map(({ suggestion }, i) => insertAt(['rules', i], suggestion.rule, rows[i]?.comment));
   const text = editText(base, readPolicy(base), changes);
+  const generated = withSuggestions(
+    rest,
+    rules.map(({ suggestion }) => ({ ...suggestion, recordedBy: 0 })),
+  );
+  const [result = left.withRules] = simulate({ policies: [generated], isCollector: true }).policies;
+  const omitsStage = result.written.events < left.withRules.written.events;
   return html`<h3>${count(rows.length, 'rule')} would drop this noise</h3>
     <p>
-      Dropping it saves ${saved}. The policy records all other requests, and keeps the bodies that this log
-      has, except those of secrets and tokens. ${SUGGESTION_RISK}
+      The policy saves ${formatPolicySaving(left.atFirst, result)}.
+      ${omitsStage && 'That includes omitting the RequestReceived stage, which records a request a second time.'}
+      The policy records all other requests, and keeps the bodies that this log has, except those of secrets
+      and tokens. ${SUGGESTION_RISK}
     </p>
     <p>
       ${text !== undefined && renderEditButton({ start: 0, end: replaced.length, text }, 'Generate this policy')}
@@ -86,13 +103,18 @@ export function renderSuggestions(
   const { log, policies } = simulate({ policies: [given] });
   const [written] = policies;
   if (written === undefined) throw new Error('a policy has no result');
-  const { once, rules } = suggestPolicyChanges(given, written, simulate);
+  const { once, result, rules } = suggestPolicyChanges(given, written, simulate);
+  if (once === undefined && rules.length === 0)
+    return html`<p class="note">No change is suggested: ${explainMissingRules(log, result)}.</p>`;
   const rows: SuggestionRow[] = rules.map((tried) => {
     const row = buildRuleRow(tried, written, log);
     const { rule, recordedBy } = tried.suggestion;
     return { ...row, edit: toInsertion(text, content, [insertAt(['rules', recordedBy], rule, row.comment)]) };
   });
-  return renderSuggestionList(once ? [buildStageRow(content, text, once.saves, once.rules), ...rows] : rows);
+  return renderSuggestionList(
+    once ? [buildStageRow(content, text, once.saves, once.rules), ...rows] : rows,
+    findNoiseDoubt(log),
+  );
 }
 
 /** Offers to omit the RequestReceived stage. Many policies record each request twice: on arrival and on completion. */
@@ -122,13 +144,10 @@ function buildRuleRow({ suggestion, saved }: VerifiedSuggestion, whole: PolicyRe
   return { drops: drops + describeDroppedDenials(suggestion).replace(/^ /, '. '), saves, comment };
 }
 
-function renderSuggestionList(rows: readonly SuggestionRow[]): Html {
-  if (rows.length === 0)
-    return html`<p class="note">
-      Nothing to drop: no routine activity reaches 1 % of what your policy records.
-    </p>`;
+function renderSuggestionList(rows: readonly SuggestionRow[], doubt: string | undefined): Html {
   const isWritable = rows.some(({ edit }) => edit);
   return html`<h3>${count(rows.length, 'change')} would make the log smaller</h3>
+    ${doubt !== undefined && renderCaveats([asSentence(doubt)])}
     <p>
       They drop repetitive machine traffic, and keep user activity and all access to secrets.
       ${SUGGESTION_RISK}

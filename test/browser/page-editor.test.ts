@@ -168,3 +168,20 @@ test('several suggestions can be added in quick succession, but a suggestion is 
   });
   expect(await readEditor(page)).toBe(withAll);
 });
+
+test('the undo key does not edit the policy while the log tab is shown', async () => {
+  const { page } = await openBuiltPage();
+  await typePolicy(page, TYPO);
+  await page.click('#log-tab');
+  await page.keyboard.press('Control+z');
+  expect(await readEditor(page)).toBe(TYPO);
+});
+
+test('without the Clipboard API, "Copy" selects the policy and says how to copy it', async () => {
+  const { page } = await openBuiltPage();
+  await typePolicy(page, '# policy');
+  await page.evaluate(() => void Object.defineProperty(navigator, 'clipboard', { value: undefined }));
+  await page.click('#copy');
+  expect(await page.innerText('#link-status')).toMatch(/^The policy is selected/);
+  expect(await page.evaluate(() => getSelection()?.toString())).toBe('# policy');
+});

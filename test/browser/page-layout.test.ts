@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
-import { html, openBuiltPage, readEditor, waitUntilIdle } from './built-page.ts';
+import { html, openBuiltPage, readEditor, typePolicy, waitUntilIdle } from './built-page.ts';
 import { findClipped } from './probes.ts';
 
 jest.setTimeout(120_000);
@@ -88,4 +88,28 @@ test('dropping a log on the editor opens the log tab, and dropping a policy on t
   await drop('.drop', 'src/page/typos.yaml');
   await page.waitForSelector('.cm-lintRange-error');
   expect(await readSelectedTab(page)).toBe('Check a policy');
+});
+
+test('on a phone, a heat map keeps the names of its rows in view, and a change keeps its labels', async () => {
+  const { page } = await openBuiltPage({ viewport: PHONE });
+  await typePolicy(page, (await readEditor(page)).replace('get, list, watch', 'delete'));
+  const labels = await page
+    .locator('#changes tbody tr:first-child td')
+    .evaluateAll((cells) => cells.map((cell) => getComputedStyle(cell, '::before').content));
+  expect(labels).toEqual(['"Before "', '"Now "']);
+
+  await page.click('#log-tab');
+  await page.click('#try-log');
+  await page.locator('#what summary').first().click();
+  const name = page.locator('.heat tbody th').first();
+  const { x } = (await name.boundingBox())!;
+  const scrolled = await page
+    .locator('#what .scroll')
+    .first()
+    .evaluate((box) => {
+      box.scrollTo(box.scrollWidth, 0);
+      return box.scrollLeft;
+    });
+  expect(scrolled).toBeGreaterThan(50);
+  expect((await name.boundingBox())!.x).toBeGreaterThan(x - 5);
 });

@@ -136,3 +136,15 @@ test('a page opened from a file hides "Copy link" and keeps its policy across a 
   await waitUntilIdle(page);
   expect(await readEditor(page)).toBe(TYPO);
 });
+
+test('a shared link has neither the values of a command nor the text around the policy', async () => {
+  const page = await visit();
+  await typePolicy(page, JSON.stringify({ kind: 'Secret', stringData: { token: 'private', policy: TYPO } }));
+  await page.fill('#request', 'kubectl create secret generic db --from-literal=password=private');
+  await page.click('#copy-link');
+  expect(await readLinkStatus(page)).toMatch(/^Link copied/);
+
+  const other = await visit(await page.evaluate(() => navigator.clipboard.readText()));
+  expect(await readEditor(other)).toBe(TYPO);
+  expect(await other.inputValue('#request')).toBe('kubectl create secret');
+});

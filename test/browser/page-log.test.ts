@@ -309,3 +309,36 @@ test('the page reports an error when a folder is dropped on it', async () => {
   await page.waitForSelector('#status b');
   expect(await page.innerText('#status')).toContain('cannot be read. If it is a folder, drop its files.');
 });
+
+test('a short or damaged log is not called free of noise, and the headline says why', async () => {
+  const { page } = await openBuiltPage();
+  for (const [buffer, doubt] of [
+    [Buffer.from(LOG.slice(0, 10).join('')), 'The log has only 10 events'],
+    [gzipSync(LOG.join('')).subarray(0, 1500), 'The log is damaged or incomplete'],
+  ] as const) {
+    await page.setInputFiles('#open-log', { name: 'audit.log', mimeType: '', buffer });
+    await waitUntilIdle(page);
+    expect(await page.innerText('#headline')).toContain(doubt);
+    expect(await page.innerText('#log-box')).not.toMatch(/no noise|no routine activity/i);
+  }
+});
+
+test('the generated policy saves what the offer promises, if the log has RequestReceived events', async () => {
+  const { page } = await openBuiltPage();
+  const received = LOG.filter((line) => line.includes('"stage":"ResponseComplete"'))
+    .join('')
+    .replaceAll('"stage":"ResponseComplete"', '"stage":"RequestReceived"');
+  await openLog(page, createFile('received.log', received));
+  const offer = /policy saves (.*? per day), (\d+\s%)\. That includes omitting the RequestReceived stage/;
+  const [, amount, share] = offer.exec(await page.innerText('#suggestions')) ?? [];
+  await page.click('#suggestions button');
+  await waitUntilIdle(page);
+  expect(await page.innerText('#headline')).toContain(`saves ${amount} of this log (${share})`);
+});
+
+test('a chosen preset is simulated', async () => {
+  const { page } = await openBuiltPage();
+  await page.selectOption('#example', 'Preset minimal');
+  await openLog(page);
+  expect(await page.innerText('#headline h2')).toMatch(/^Your\spolicy saves/);
+});

@@ -356,3 +356,14 @@ test('loading a minimum policy adds findings for unmet requirements, and one cli
   await waitUntilIdle(page);
   expect(await demands.count()).toBeLessThan(before);
 });
+
+test('a loaded minimum is named, and can be removed', async () => {
+  const { page } = await openBuiltPage();
+  const findings = await page.innerText('#findings');
+  await page.setInputFiles('#open-minimum', 'examples/minimum.yaml');
+  await page.waitForSelector('#findings >> text=The minimum requires');
+  await page.getByRole('button', { name: 'Remove minimum.yaml' }).click();
+  await waitUntilIdle(page);
+  expect(await page.innerText('#findings')).toBe(findings);
+  expect(await page.isVisible('#remove-minimum')).toBe(false);
+});

@@ -9,3 +9,12 @@ test.each(['', ' '])('parses a multi-line command whose lines were joined with %
   const { decision } = renderDecisionView(readPolicy(POLICY), { request, user: '', groups: '' });
   expect(decision).toContain('verb=list pods namespace=prod.');
 });
+
+test('a node is in the group system:nodes, on the page and in the equivalent command', () => {
+  const policy = readPolicy(POLICY.replace('[', '[{level: None, userGroups: ["system:nodes"]}, '));
+  const form = { request: 'kubectl get pods', user: 'system:node:n1', groups: '' };
+  expect(renderDecisionView(policy, form)).toMatchObject({
+    verdict: 'Not recorded',
+    command: 'explain -f policy.yaml --user system:node:n1 --group system:nodes -- kubectl get pods',
+  });
+});

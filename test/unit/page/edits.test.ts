@@ -12,3 +12,18 @@ test('an invalid baseline policy is compared the way kube-apiserver would interp
 test('the comparison is skipped if the edited policy has errors', () => {
   expect(renderPolicyDiff({ before: BODIES, after: TYPO })).toContain('Your policy has errors');
 });
+
+test.each([
+  ['omitStages: [RequestReceived]', 'no longer at RequestReceived'],
+  ['omitManagedFields: true', 'without managed fields'],
+])('the comparison says what %s loses', (setting, loss) => {
+  expect(renderPolicyDiff({ before: BODIES, after: `${BODIES}${setting}\n` })).toContain(
+    `rule\u00a01, ${loss}`,
+  );
+});
+
+test('a chosen baseline that equals the policy is called identical', () => {
+  expect(renderPolicyDiff({ before: BODIES, after: BODIES, isBaselineChosen: true })).toContain(
+    'are identical',
+  );
+});

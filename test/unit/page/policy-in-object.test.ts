@@ -1,5 +1,6 @@
+import { gzipSync } from 'node:zlib';
 import { renderLintResult } from '../../../src/page/findings.ts';
-import { findRuleLines, readPolicy } from '../../../src/page/read-policy.ts';
+import { extractPolicy, findRuleLines, readPolicy } from '../../../src/page/read-policy.ts';
 import { buildStageRow } from '../../../src/page/suggestions.ts';
 import { applyEdit } from '../../../src/analysis/edit/edit-text.ts';
 
@@ -73,10 +74,51 @@ test('the page offers the fix that omits a stage if the policy is in a block sca
   expect(findOfferedEdit(`kind: ConfigMap\ndata:\n  policy: ${JSON.stringify(policy)}\n`)).toBeUndefined();
 });
 
-test('if the input has two ConfigMaps, the page reads the first and warns about the second', () => {
-  const { accepted, problems } = readPolicy(`${configMap(POLICY)}---\n${configMap(TYPO)}`);
-  expect(accepted?.rules).toBe(2);
-  expect(problems).toMatchObject([{ code: 'MultipleDocuments', position: { line: 17 } }]);
+const MANIFEST = 'kind: ClusterAuditPolicy\nspec: { policy: { rules: [{ level: Metadata }] } }\n';
+
+test.each([
+  ['two ConfigMaps', `${configMap(POLICY)}---\n${configMap(TYPO)}`, 'MultipleDocuments', 17],
+  ['a ClusterAuditPolicy and a ConfigMap', `${MANIFEST}---\n${configMap(POLICY)}`, 'MultipleDocuments', 6],
+  ['a ConfigMap and a ClusterAuditPolicy', `${configMap(POLICY)}---\n${MANIFEST}`, 'MultipleDocuments', 15],
+  ['a ClusterAuditPolicy and a policy file', `${MANIFEST}---\n${POLICY}`, 'MultipleDocuments', 4],
+  ['a policy file and a ClusterAuditPolicy', `${POLICY}---\n${MANIFEST}`, 'MultipleDocuments', 10],
+  ['a ClusterAuditPolicy and a list of rules', `${MANIFEST}---\n- level: None\n`, 'MultipleDocuments', 4],
+  [
+    'a ClusterAuditPolicy and a compressed policy',
+    `${MANIFEST}---\ncontent: ${gzipSync(POLICY).toString('base64')}\n`,
+    'MultipleDocuments',
+    4,
+  ],
+  ['a ClusterAuditPolicy and a broken document', `${MANIFEST}---\nrules: "`, 'SyntaxError', 4],
+  ['two manifests without a separator', MANIFEST + MANIFEST, 'DuplicateField', 3],
+])('a text with %s is invalid, because a policy would stay unchecked', (_, text, code, line) => {
+  const { accepted, problems } = readPolicy(text);
+  expect(accepted).toBeUndefined();
+  expect(problems[0]).toMatchObject({ code, severity: 'error', position: { line } });
+  expect(listNotes(text)).toContainEqual(expect.objectContaining({ severity: 'error', line }));
+});
+
+test('a policy beside an object without a policy is valid', () => {
+  expect(readPolicy(`kind: Namespace\n---\n${MANIFEST}`).accepted?.rules).toBe(1);
+});
+
+const SECRET = 'kind: Secret\nstringData: { token: hunter2 }\n';
+
+test.each([
+  ['an invalid policy file', `# kind: any\n${TYPO}`, `# kind: any\n${TYPO}`],
+  ['a ClusterAuditPolicy', MANIFEST, MANIFEST],
+  ['a ConfigMap', configMap(TYPO), TYPO],
+  ['a ClusterAuditPolicy and a Secret', `${MANIFEST}---\n${SECRET}`, readPolicy(MANIFEST).accepted?.yaml],
+  ['a policy file and a Secret', `${POLICY}---\n${SECRET}`, undefined],
+  ['a Secret', SECRET, undefined],
+  ['a broken Secret', `${SECRET}"`, undefined],
+  [
+    'an invalid policy among other values',
+    'token: hunter2\naudit: { rules: [{ level: None, a: b }] }',
+    undefined,
+  ],
+])('a link to %s has the policy only, or cannot be made', (_, text, expected) => {
+  expect(extractPolicy(text)).toBe(expected);
 });
 
 test("if an object does not contain a policy, the page reports the object's kind", () => {

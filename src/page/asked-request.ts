@@ -1,4 +1,5 @@
-import { at, type JsonObject } from '../api/json.ts';
+import { splitShellWords } from '../analysis/request-parsing/kubectl-line.ts';
+import type { JsonObject } from '../api/json.ts';
 import { EventFinder } from '../logs/audit-log/find-events.ts';
 
 /** Reports whether the input looks like an audit event. Checking for any brace is not enough, since kubectl flags can contain JSON. */
@@ -18,12 +19,7 @@ export function findFirstEvent(text: string): JsonObject | undefined {
   return found[0];
 }
 
-/** Strips an audit event down to the fields that rules can match. Bodies may contain secrets, so they must not end up in a link. */
-export function redactForLink(request: string): string {
-  if (!isEvent(request)) return request;
-  const event = findFirstEvent(request);
-  if (event === undefined) return '';
-  const { level, stage, verb, requestURI, objectRef } = event;
-  const user = { username: at(event, 'user', 'username'), groups: at(event, 'user', 'groups') };
-  return JSON.stringify({ kind: 'Event', level, stage, verb, requestURI, user, objectRef });
+/** Splits a pasted command without its shell prompt and line continuations. The browser has already removed or replaced the newlines. */
+export function splitCommand(request: string): string[] {
+  return splitShellWords(request.replaceAll(/^\s*\$ |\\(?=\s|$)/g, ''));
 }
