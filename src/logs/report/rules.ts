@@ -74,7 +74,9 @@ function renderRuleList(policy: PolicyResult | undefined, about: PolicyText, nam
   const sources = extractRuleSources(text, ruleLines);
   const findings = about.findings.slice(0, MAX_FINDINGS);
   const selectFindings = (rule?: number) => findings.filter(({ ruleIndex }) => ruleIndex === rule);
-  return html`${renderFindings(selectFindings())}
+  // A policy's short name omits its file if the policy is part of an object.
+  return html`${policy?.title.includes(': ') && html`<p class="note">From ${clip(policy.title, 300)}</p>`}
+  ${renderFindings(selectFindings())}
   ${all
     .filter((rule) => largest.has(rule))
     .map((rule) =>

@@ -59,11 +59,13 @@ describe.each(FILES)('for a policy in %s', (_, build) => {
     },
   );
 
-  test('the HTML report does not have the text around the policy', async () => {
+  test('the HTML report names the file, and does not have the text around the policy', async () => {
     const [file, report] = [folder.write('valid.yaml', build('Panic')), folder.write('report.html', '')];
     await run(['simulate', '-f', file, '--report', report, 'examples/audit.jsonl']);
-    expect(readFileSync(report, 'utf8')).toContain('AP021');
-    expect(readFileSync(report, 'utf8')).not.toContain(TOKEN);
+    const page = readFileSync(report, 'utf8');
+    expect(page).toContain('valid.yaml');
+    expect(page).toContain('AP021');
+    expect(page).not.toContain(TOKEN);
   });
 });
 
