@@ -41,6 +41,8 @@ export function renderNoiseHeadline(
   const size = atFirst.perDay ? `${formatBytes(atFirst.perDay.bytes)} per day` : formatBytes(whole);
   const share = formatShare(whole - totalBytes(withRules), whole);
   const doubt = findNoiseDoubt(log);
+  // The report's header already warns about damage.
+  const isShort = doubt !== undefined && log.problems.count === 0;
   const withoutRules = doubt === undefined ? 'No noise was found in it' : 'Its share of noise is unknown';
   const noise = rules.length > 0 ? html`<strong>${share}</strong> of it is noise` : withoutRules;
   const [cost, costLeft = 0] = [atFirst.costPerDay, withRules.costPerDay];
@@ -52,7 +54,7 @@ export function renderNoiseHeadline(
         day${rules.length > 0 && `, ${(cost - costLeft).toFixed(2)} of that for noise`}
       </p>`
     }
-    ${doubt !== undefined && renderCaveats([asSentence(doubt)])}`;
+    ${isShort && renderCaveats([asSentence(doubt)])}`;
 }
 
 /** Offers to replace the editor's text with a generated policy that filters out the noisy requests in the log. */
@@ -70,7 +72,7 @@ export function renderNoiseOffer(
     </p>`;
   const rows = rules.map((rule) => buildRuleRow(rule, left.atFirst, log));
   const head = { apiVersion: POLICY_API_VERSION, kind: POLICY_KIND };
-  const rest = bodyPolicy ?? { ...policy, rules: policy.rules?.slice(rules.length) };
+  const rest = bodyPolicy ?? { ...policy, rules: policy.rules?.slice(rules.length) ?? [] };
   const base = `# Records every request, except the noise of one audit log.
 ${stringify({ ...head, ...rest }, { aliasDuplicateObjects: false })}`;
   const changes = rules.map(({ suggestion }, i) => insertAt(['rules', i], suggestion.rule, rows[i]?.comment));

@@ -160,6 +160,7 @@ test('several suggestions can be added in quick succession, but a suggestion is 
 
   await page.click('#add-all');
   const withAll = await readEditor(page);
+  await page.click('#show-policy');
   await page.keyboard.press('Control+z');
   await waitUntilIdle(page);
   expect(await readEditor(page)).toBe(`# new\n${text}`);
