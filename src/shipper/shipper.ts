@@ -14,6 +14,7 @@ export interface ShipperOptions extends StoreOptions {
   readonly node: string;
   readonly state: State;
   readonly maxEventBytes: number;
+  readonly keepEnv?: boolean;
   readonly logger: Logger;
   /** @throws Error if the name is not known yet */
   readonly findCluster: () => Promise<string>;

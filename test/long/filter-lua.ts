@@ -9,10 +9,11 @@ import { assertFiltersUnparsable } from './filter/unparsable.ts';
  * `node test/long/filter-lua.ts [N]` takes only every Nth test vector. The exit status is 1 on any difference.
  */
 const FUZZED = 5000;
+const TRUNCATED = '"annotations":{"audit.k8s.io/truncated":"true"}';
 
 /**
- * Checks that any JSON survives in a shortened event, that a user name matches however it is escaped, and that a damaged line passes
- * through unchanged.
+ * Checks that any JSON survives in a shortened event, that a user name matches however it is escaped, and that a cut line keeps
+ * only what precedes its bodies.
  */
 async function fuzz(): Promise<number> {
   const user = 'jö😀\n"€';
@@ -27,7 +28,7 @@ async function fuzz(): Promise<number> {
       const cut = line.slice(0, at % line.length).toWellFormed();
       return [
         [line, event('Request', `"requestObject":${json}`)],
-        [cut, cut],
+        [cut, cut.includes('"responseObject":') ? event('Request', TRUNCATED) : cut],
       ] as const;
     });
   let different = 0;

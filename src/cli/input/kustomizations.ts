@@ -8,6 +8,7 @@ import { splitLines } from '../output/problems.ts';
 import { identifyFile, readInput, type Input } from './files.ts';
 
 const FILE_NAMES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
+const FLUX_GROUP = 'kustomize.toolkit.fluxcd.io/';
 /** The patch fields, in the order in which kustomize applies them. */
 const PATCH_FIELDS = ['patchesStrategicMerge', 'patches', 'patchesJson6902'] as const;
 
@@ -92,6 +93,23 @@ export class KustomizationReader {
     }
     return { source, folder, value: object.value, patches };
   }
+}
+
+/** Reads the patches of the Flux Kustomizations in a file. */
+export function readFluxPatches(source: Input): Patch[] {
+  if (!source.text.includes(FLUX_GROUP)) return [];
+  return readObjects(source.text)
+    .filter(({ value }) => getString(value, 'apiVersion')?.startsWith(FLUX_GROUP))
+    .flatMap(({ value }) => [...getList(value, 'spec', 'patches').entries()])
+    .flatMap(([index, entry]) =>
+      readObjects(getString(entry, 'patch') ?? '').map((object) => ({
+        source,
+        path: `spec.patches[${index}]`,
+        field: 'patches' as const,
+        object,
+        target: at(entry, 'target'),
+      })),
+    );
 }
 
 /** Reads the patch files that the given kustomizations reference, and that are not among the inputs. */

@@ -16,7 +16,13 @@ import { readPolicySpec, type PolicyContent } from '../../policy/content.ts';
 import type { Locate } from '../../policy/decode/value.ts';
 import { printableLine } from '../output/terminal.ts';
 import type { Input } from './files.ts';
-import { KustomizationReader, resolvePath, type Kustomization, type Patch } from './kustomizations.ts';
+import {
+  KustomizationReader,
+  readFluxPatches,
+  resolvePath,
+  type Kustomization,
+  type Patch,
+} from './kustomizations.ts';
 import { findKnownKind } from './objects.ts';
 
 const KIND = 'ClusterAuditPolicy';
@@ -84,9 +90,13 @@ export async function readOverlays(inputs: readonly Input[]): Promise<Overlays> 
     kustomization.patches.filter(isRelevant).flatMap((patch) => {
       if (!obstacles.has(patch)) add(resolveWithoutBase(patch), [patch], kustomization);
       const obstacle = obstacles.get(patch);
-      return obstacle === undefined ? [] : [describeSkip(patch, obstacle)];
+      return obstacle === undefined || !mayChangeRules(patch) ? [] : [describeSkip(patch, obstacle)];
     }),
   );
+  for (const patch of inputs.flatMap(readFluxPatches).filter(isPolicyPatch).filter(mayChangeRules))
+    skipped.push(
+      `${patch.source.name}: ${patch.path}: a Flux Kustomization patches a policy, and the result cannot be checked. Move the patch into a kustomization.yaml`,
+    );
   const files = kustomizations.flatMap((kustomization) =>
     [kustomization, ...kustomization.patches].map(({ source }) => source),
   );
@@ -107,6 +117,17 @@ function isPolicyPatch({ object, target }: Patch): boolean {
     Array.isArray(object.value) &&
     object.value.some((operation) => /^\/spec\/policy\b/.test(getString(operation, 'path') ?? ''))
   );
+}
+
+/** A patch of only labels, or of annotations that accept no gap, cannot make a policy fail. */
+function mayChangeRules({ object }: Patch): boolean {
+  const { value } = object;
+  const isHarmless = Array.isArray(value)
+    ? value.every((operation) =>
+        /^\/metadata\/(?:labels|annotations)\b/.test(getString(operation, 'path') ?? ''),
+      )
+    : at(value, 'metadata') !== undefined && at(value, 'spec') === undefined;
+  return !isHarmless || listParseErrors(object).length > 0 || JSON.stringify(value).includes('accepted-gaps');
 }
 
 /** A patch that contains rules can be checked without its base, because it replaces all the rules in the base. */

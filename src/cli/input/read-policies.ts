@@ -80,7 +80,9 @@ export async function readPolicies(
     ...found.filter(isIncomplete).map((policy) => policy.title),
   ])
     io.err(`skipped ${title}: a program generates part of this audit policy. Check the generated policy\n`);
-  for (const message of overlays.skipped) io.err(`skipped ${message}\n`);
+  for (const message of overlays.skipped)
+    if (unreadable) unreadable.add(new UsageError(message));
+    else io.err(`skipped ${message}\n`);
   if (checked.length === 0 && !allowsNone) {
     unreadable?.throwIfAny();
     if (!allowsOnlyPatches || overlays.patches.length + found.length === 0)

@@ -28,6 +28,9 @@ export class FileReader implements LineSink {
   }
 
   lines(block: Buffer): void {
+    // Some spreadsheets end each row with only a carriage return. JSON never has that byte inside a string.
+    for (let at = block.indexOf(CARRIAGE_RETURN); at >= 0; at = block.indexOf(CARRIAGE_RETURN, at + 1))
+      if (block[at + 1] !== NEWLINE && block[at + 1] !== CARRIAGE_RETURN) block[at] = NEWLINE;
     for (let start = 0; start < block.length;) {
       const newline = block.indexOf(NEWLINE, start);
       const end = newline < 0 ? block.length : newline;

@@ -6,11 +6,11 @@ import { renderVectorProgram } from './vector.ts';
 export const COLLECTORS = ['otel', 'vector', 'fluent-bit'] as const;
 export type Collector = (typeof COLLECTORS)[number];
 
-export function renderCollectorConfig(policy: AuditPolicy, collector: Collector): string {
+export function renderCollectorConfig(policy: AuditPolicy, collector: Collector, keepsEnv = false): string {
   const render = {
     otel: renderOtelProcessors,
     vector: renderVectorProgram,
     'fluent-bit': renderFluentBitScript,
   };
-  return render[collector](policy);
+  return render[collector](policy, keepsEnv);
 }

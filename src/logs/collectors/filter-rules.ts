@@ -1,14 +1,15 @@
 import { listDecisions, trimWildcards, type Decision } from '../../policy/evaluate.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../policy/types.ts';
+import { listQuoteRules, QUOTING_VERBS, type QuoteRule } from '../redaction/rules.ts';
 
-/** A field of an event, its `user` or its `objectRef`. `target` combines the resource and subresource, as in `pods/exec`. */
+/** A field of an event, its `user`, its `objectRef` or its `responseStatus`. `target` combines the resource and subresource, as in `pods/exec`. */
 type Field =
-  | ('verb' | 'username' | 'groups' | 'path')
+  | ('verb' | 'username' | 'groups' | 'path' | 'message')
   | ('apiGroup' | 'namespace' | 'resource' | 'subresource' | 'target' | 'name');
 
 /** Compares a field with a string. The `resource` field exists only for resource requests. */
 export interface Comparison {
-  relation: 'is' | 'includes' | 'startsWith' | 'exists' | 'isMissing';
+  relation: 'is' | 'includes' | 'startsWith' | 'contains' | 'exists' | 'isMissing';
   field: Field;
   text: string;
 }
@@ -29,6 +30,18 @@ export interface FilterRule {
 export function toFilterRules(policy: AuditPolicy): FilterRule[] {
   const { byRule } = listDecisions(policy);
   return byRule.map((decision, i) => ({ decision, conditions: buildConditions(policy.rules?.[i] ?? {}) }));
+}
+
+/** Converts the rules for failed writes that can quote a secret. */
+export function toQuoteFilters(keepsEnv: boolean): { condition: Condition; bodies: QuoteRule['bodies'] }[] {
+  return listQuoteRules(keepsEnv).map(({ bodies, messages, resources }) => {
+    const lists = [
+      matchAny('is', 'verb', QUOTING_VERBS),
+      matchAny('is', 'resource', resources),
+      matchAny('contains', 'message', messages),
+    ];
+    return { bodies, condition: { all: [compare('exists', 'message'), ...lists.filter(isNonEmpty)] } };
+  });
 }
 
 /** Whether any rule strips managed fields from the bodies that it records. */

@@ -1,7 +1,8 @@
 import type { AuditPolicy } from '../../policy/types.ts';
 import { renderCondition, type Language } from './language.ts';
 import { LUA_JSON } from './lua-json.ts';
-import { toFilterRules, type FilterRule } from './filter-rules.ts';
+import { QUOTING_FIELDS } from '../redaction/rules.ts';
+import { toFilterRules, toQuoteFilters, type FilterRule } from './filter-rules.ts';
 
 const LUA: Language = {
   and: (conditions) => conditions.join(' and '),
@@ -10,6 +11,7 @@ const LUA: Language = {
     is: (field, text) => `request.${field} == ${text}`,
     includes: (field, text) => `request.${field}[${text}]`,
     startsWith: (field, text) => `starts_with(request.${field}, ${text})`,
+    contains: (field, text) => `request.${field}:find(${text}, 1, true)`,
     exists: (field) => `request.${field} ~= nil`,
     isMissing: (field) => `request.${field} == nil`,
   },
@@ -51,11 +53,32 @@ local function request_of(event)
   if event.verb == "create" and request.subresource == "" then request.name = "" end
   request.target = request.subresource == "" and request.resource or (request.resource or "") .. "/" .. request.subresource
   request.path = (event.requestURI or ""):match("^[^?]*"):gsub("%%(%x%x)", function(code) return string.char(tonumber(code, 16)) end)
+  if type(field(event.responseStatus, "message")) == "string" then request.message = event.responseStatus.message end
   if username and username ~= "" then
     request.username = username
     for _, group in ipairs(fields(event.user, "groups")) do request.groups[group] = true end
   end
   return request
+end
+
+-- Blanks the values of env, also in a JSON patch, and in the JSON of an annotation. Returns whether it has changed anything.
+local function blank_env(owner, is_env)
+  if type(owner) ~= "table" then return false end
+  local path, changed = type(owner.path) == "string" and owner.path or "", false
+  if (is_env or path:find("/env/%d+/value$")) and type(owner.value) == "string" and owner.value ~= "" then
+    owner.value, changed = "", true
+  end
+  for name, value in pairs(owner) do
+    if type(value) == "string" and value:find('^{.*["/]env["/]') then
+      local layouts = {}
+      local is_read, inner = pcall(decode, value, 1, layouts, 0)
+      if is_read and blank_env(inner) then owner[name], changed = encode(value, inner, layouts) .. value:match("%s*$"), true end
+    else
+      local is_entry = name == "env" or (is_env and type(name) == "number") or (name == "value" and (path .. "/"):find("/env/"))
+      changed = blank_env(value, is_entry) or changed
+    end
+  end
+  return changed
 end
 
 -- Returns nil to drop the event. Otherwise it shortens the event, and returns whether that has changed it.
@@ -89,20 +112,36 @@ local function apply(event)
       remove(field(field(row, "object"), "metadata"), "managedFields")
     end
   end
-  return changed
+  for _, rule in ipairs(QUOTES) do
+    if rule.matches(request) then
+      for _, name in ipairs(QUOTING_FIELDS) do remove(event.responseStatus, name) end
+      for _, name in ipairs(rule.bodies) do remove(event, name) end
+    end
+  end
+  return not KEEPS_ENV and blank_env(event) or changed
+end
+
+local function read(text, layouts)
+  local is_read, decoded, after = pcall(decode, text, text:find("%S"), layouts, 0)
+  return is_read and not text:find("%S", after) and decoded
 end
 
 -- Returns nil to drop the record. Otherwise it returns what is left of a value, and whether that differs.
 local function filtered(value)
-  local event, layouts = value, {}
+  local event, text, layouts = value, value, {}
   if type(value) == "string" and value:find('"auditID"', 1, true) then
-    local is_read, decoded, after = pcall(decode, value, value:find("%S"), layouts, 0)
-    event = is_read and not value:find("%S", after) and decoded
+    event = read(value, layouts)
+    -- An event that was cut keeps the fields before its bodies.
+    local head = not event and (value:match('^(.-}),"re%a+Object":') or value:match('^(.-),"responseStatus":{'))
+    if head then
+      text = head .. ',"annotations":{"audit.k8s.io/truncated":"true"}}'
+      event = read(text, layouts)
+    end
   end
   if field(event, "auditID") == nil then return value, false end
   local changed = apply(event)
   if changed == nil then return nil end
-  return changed and event ~= value and encode(value, event, layouts) or value, changed
+  return changed and event ~= value and encode(text, event, layouts) or text, changed or text ~= value
 end
 
 -- The first result is -1 to drop the record, 0 to keep it as it is, and 2 to replace it.
@@ -121,7 +160,11 @@ function audit_policy(tag, timestamp, record)
 end`;
 
 /** Renders a script for Fluent Bit's `lua` filter. */
-export function renderFluentBitScript(policy: AuditPolicy): string {
+export function renderFluentBitScript(policy: AuditPolicy, keepsEnv: boolean): string {
+  const quotes = toQuoteFilters(keepsEnv).map(
+    ({ bodies, condition }) =>
+      `  { bodies = ${renderList(bodies)}, matches = function(request) return ${renderCondition(condition, LUA)} end },\n`,
+  );
   return `${HEADER}
 
 local function starts_with(text, prefix)
@@ -131,11 +174,17 @@ end
 local RULES = {
 ${toFilterRules(policy).map(renderRule).join('')}}
 
+local KEEPS_ENV, QUOTING_FIELDS = ${keepsEnv}, ${renderList(QUOTING_FIELDS)}
+local QUOTES = {
+${quotes.join('')}}
+
 ${LUA_JSON}
 
 ${APPLY}
 `;
 }
+
+const renderList = (texts: readonly string[]): string => `{ ${texts.map(quote).join(', ')} }`;
 
 function renderRule({ conditions, decision: { level, omitStages, omitManagedFields } }: FilterRule): string {
   const matches = conditions.map((term) => renderCondition(term, LUA)).join(' and ') || 'true';

@@ -69,7 +69,7 @@ local function decode(text, at, layouts, depth)
   return value, at + 1
 end
 
--- A value may be removed, or replaced by a word.
+-- A value may be removed, or replaced by a string.
 local function encode(text, value, layouts)
   local parts, members = {}, layouts[value]
   for _, member in ipairs(members) do
@@ -79,7 +79,7 @@ local function encode(text, value, layouts)
     elseif now == member.value then
       parts[#parts + 1] = text:sub(member.start, member.after - 1)
     elseif now ~= nil then
-      parts[#parts + 1] = name .. '"' .. now .. '"'
+      parts[#parts + 1] = name .. '"' .. now:gsub('[%c"\\]', function(byte) return ("\\u%04x"):format(byte:byte()) end) .. '"'
     end
   end
   return members.open .. table.concat(parts, ",") .. members.close

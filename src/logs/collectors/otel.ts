@@ -1,6 +1,7 @@
 import type { AuditPolicy } from '../../policy/types.ts';
 import { renderDecision, quoteWith, renderCondition, type Language } from './language.ts';
-import { omitsManagedFields, toFilterRules, type FilterRule } from './filter-rules.ts';
+import { ENV_PATTERNS, HAS_ENV, listGroups, QUOTING_FIELDS } from '../redaction/rules.ts';
+import { omitsManagedFields, toFilterRules, toQuoteFilters, type FilterRule } from './filter-rules.ts';
 
 const OTTL: Language = {
   and: (conditions) => conditions.join(' and '),
@@ -9,6 +10,7 @@ const OTTL: Language = {
     is: (field, text) => `log.cache["${field}"] == ${text}`,
     includes: (field, text) => `ContainsValue(log.cache["${field}"], ${text})`,
     startsWith: (field, text) => `HasPrefix(log.cache["${field}"], ${text})`,
+    contains: (field, text) => `Index(log.cache["${field}"], ${text}) >= 0`,
     exists: (field) => `log.cache["${field}"] != nil`,
     isMissing: (field) => `log.cache["${field}"] == nil`,
   },
@@ -24,7 +26,9 @@ const OTTL: Language = {
  */
 const PARSE_WITHOUT_BODIES = String.raw`
 merge_maps(log.cache, ExtractPatterns(log.body, "^(?P<head>.*?[}]),\"(?:request|response)Object\":"), "upsert") where log.cache["event"] == nil
+merge_maps(log.cache, ExtractPatterns(log.body, "^(?P<head>.*?),\"responseStatus\":[{]"), "upsert") where log.cache["event"] == nil and log.cache["head"] == nil
 merge_maps(log.cache, ExtractPatterns(log.body, "(?P<tail>,\"requestReceivedTimestamp\":\"[^\"]*\",\"stageTimestamp\":\"[^\"]*\"(?:,\"annotations\":[{](?:\"(?:[^\"\\\\]|\\\\.)*\"[:,]?)*[}])?)[}]\\z"), "upsert") where log.cache["head"] != nil
+set(log.cache["cut"], true) where log.cache["head"] != nil and log.cache["tail"] == nil
 set(log.cache["tail"], FormatTime(log.observed_time, ",\"requestReceivedTimestamp\":\"%Y-%m-%dT%H:%M:%S.%fZ\",\"stageTimestamp\":\"%Y-%m-%dT%H:%M:%S.%fZ\"")) where log.cache["head"] != nil and log.cache["tail"] == nil
 set(log.cache["event"], ParseJSON(Concat([log.cache["head"], log.cache["tail"], "}"], ""))) where log.cache["head"] != nil
 set(log.cache["event"]["annotations"]["audit.k8s.io/truncated"], "true") where log.cache["head"] != nil`;
@@ -36,6 +40,7 @@ set(log.cache, {"apiGroup": "", "namespace": "", "subresource": "", "name": "", 
 set(log.cache["event"], ParseJSON(log.body))${PARSE_WITHOUT_BODIES}
 set(log.cache["level"], "no event") where log.cache["event"]["auditID"] == nil
 set(log.cache["verb"], log.cache["event"]["verb"])
+set(log.cache["message"], log.cache["event"]["responseStatus"]["message"]) where log.cache["event"]["responseStatus"]["message"] != nil
 merge_maps(log.cache, log.cache["event"]["user"], "upsert") where log.cache["event"]["user"]["username"] != nil and log.cache["event"]["user"]["username"] != ""
 merge_maps(log.cache, log.cache["event"]["objectRef"], "upsert") where log.cache["event"]["objectRef"] != nil
 set(log.cache["name"], "") where log.cache["verb"] == "create" and log.cache["subresource"] == ""
@@ -46,17 +51,20 @@ set(log.cache["path"], URL(log.cache["path"])["url.path"]) where IsMatch(log.cac
 
 const APPLY_DECISION = `
 set(log.attributes["audit.drop"], true) where log.cache["level"] == nil or log.cache["level"] == "None" or ContainsValue(log.cache["omitStages"], log.cache["event"]["stage"])
-set(log.cache["cut"], true) where log.cache["level"] == "Metadata" and log.cache["event"]["level"] != "Metadata"
-set(log.cache["cut"], true) where log.cache["level"] == "Request" and log.cache["event"]["level"] == "RequestResponse"
-set(log.cache["event"]["level"], log.cache["level"]) where log.cache["cut"] == true
-delete_key(log.cache["event"], "responseObject") where log.cache["cut"] == true
-delete_key(log.cache["event"], "requestObject") where log.cache["cut"] == true and log.cache["level"] == "Metadata"
-delete_matching_keys(log.cache["event"]["annotations"], "^patch[.]webhook[.]admission[.]k8s[.]io/") where log.cache["cut"] == true and log.cache["level"] == "Metadata" and log.cache["event"]["annotations"] != nil
-delete_key(log.cache["event"], "annotations") where log.cache["cut"] == true and log.cache["event"]["annotations"] != nil and Len(log.cache["event"]["annotations"]) == 0`;
+set(log.cache["lower"], true) where log.cache["level"] == "Metadata" and log.cache["event"]["level"] != "Metadata"
+set(log.cache["lower"], true) where log.cache["level"] == "Request" and log.cache["event"]["level"] == "RequestResponse"
+set(log.cache["event"]["level"], log.cache["level"]) where log.cache["lower"] == true
+delete_key(log.cache["event"], "responseObject") where log.cache["lower"] == true
+delete_key(log.cache["event"], "requestObject") where log.cache["lower"] == true and log.cache["level"] == "Metadata"
+delete_matching_keys(log.cache["event"]["annotations"], "^patch[.]webhook[.]admission[.]k8s[.]io/") where log.cache["lower"] == true and log.cache["level"] == "Metadata" and log.cache["event"]["annotations"] != nil
+delete_key(log.cache["event"], "annotations") where log.cache["lower"] == true and log.cache["event"]["annotations"] != nil and Len(log.cache["event"]["annotations"]) == 0
+set(log.cache["cut"], true) where log.cache["lower"] == true`;
 
-/** These statements also update the log attributes, because the receiver's `json_parser` may have copied event fields into them. */
 const WRITE_EVENT = `
-set(log.body, String(log.cache["event"])) where log.cache["cut"] == true
+set(log.body, String(log.cache["event"])) where log.cache["cut"] == true and log.cache["event"]["auditID"] != nil`;
+
+/** The receiver's `json_parser` may have copied the event's fields into the attributes. */
+const WRITE_ATTRIBUTES = `
 delete_matching_keys(log.attributes, "^(requestObject|responseObject|annotations)$") where log.cache["cut"] == true and log.attributes["auditID"] != nil
 merge_maps(log.attributes, log.cache["event"], "upsert") where log.cache["cut"] == true and log.attributes["auditID"] != nil`;
 
@@ -69,11 +77,41 @@ const OMIT_MANAGED_FIELDS = [
   return `\nset(log.cache["cut"], true) ${when}\ndelete_key(${metadata}, "managedFields") ${when}`;
 });
 
+function renderQuoteRemoval(keepsEnv: boolean): string[] {
+  return toQuoteFilters(keepsEnv).map(({ bodies, condition }, index) => {
+    const when = `where log.cache["quotes"] == ${index}`;
+    return `
+set(log.cache["quotes"], ${index}) where log.cache["quotes"] == nil and ${renderCondition(condition, OTTL)}
+delete_matching_keys(log.cache["event"]["responseStatus"], "^(${QUOTING_FIELDS.join('|')})$$") ${when}
+delete_matching_keys(log.cache["event"], "^(${bodies.join('|')})$$") ${when}
+set(log.cache["cut"], true) ${when}`;
+  });
+}
+
+const BLANK_ENV = [
+  `set(log.cache["env"], true) where log.cache["event"]["auditID"] != nil and IsMatch(log.body, ${OTTL.quote(HAS_ENV)})`,
+  ...ENV_PATTERNS.map((pattern) => {
+    const groups = listGroups(pattern, (group) => `\${${group}}`);
+    return `replace_pattern(log.body, ${OTTL.quote(pattern.source)}, ${OTTL.quote(groups)}) where log.cache["env"] == true`;
+  }),
+  'set(log.cache["cut"], true) where log.cache["env"] == true',
+  'set(log.cache["event"], ParseJSON(log.body)) where log.cache["env"] == true and log.attributes["auditID"] != nil',
+].map((statement) => `\n${statement}`);
+
 /** Renders the processors as a configuration file that the collector can load alongside its main configuration. */
-export function renderOtelProcessors(policy: AuditPolicy): string {
+export function renderOtelProcessors(policy: AuditPolicy, keepsEnv: boolean): string {
   const rules = toFilterRules(policy);
   const cleanup = omitsManagedFields(rules) ? OMIT_MANAGED_FIELDS : [];
-  const statements = [PARSE_EVENT, ...rules.map(renderStatement), APPLY_DECISION, ...cleanup, WRITE_EVENT];
+  const statements = [
+    PARSE_EVENT,
+    ...rules.map(renderStatement),
+    APPLY_DECISION,
+    ...cleanup,
+    ...renderQuoteRemoval(keepsEnv),
+    WRITE_EVENT,
+    ...(keepsEnv ? [] : BLANK_ENV),
+    WRITE_ATTRIBUTES,
+  ];
   return `# An audit policy as processors for the OpenTelemetry Collector 0.146 or later: otelcol-k8s or otelcol-contrib.
 # Parse events after the filter: a copy that is made before it can keep what the filter removes.
 # The body of a record must be one event. A parsed one becomes text again. Other records pass unchanged.

@@ -1,6 +1,7 @@
 import type { AuditPolicy } from '../../policy/types.ts';
 import { renderDecision, quoteWith, renderCondition, type Language } from './language.ts';
-import { omitsManagedFields, toFilterRules, type FilterRule } from './filter-rules.ts';
+import { ENV_PATTERNS, HAS_ENV, listGroups, QUOTING_FIELDS } from '../redaction/rules.ts';
+import { omitsManagedFields, toFilterRules, toQuoteFilters, type FilterRule } from './filter-rules.ts';
 
 const VRL: Language = {
   // Vector gives && and || the same precedence.
@@ -10,6 +11,7 @@ const VRL: Language = {
     is: (field, text) => `request.${field} == ${text}`,
     includes: (field, text) => `includes(request.${field}, ${text})`,
     startsWith: (field, text) => `starts_with(request.${field}, ${text})`,
+    contains: (field, text) => `contains(string(request.${field}) ?? "", ${text})`,
     exists: (field) => `request.${field} != null`,
     isMissing: (field) => `request.${field} == null`,
   },
@@ -21,9 +23,11 @@ const VRL: Language = {
  * bodies follow a closing brace, unlike a key of the same name in `user.extra`.
  */
 const PARSE_WITHOUT_BODIES = String.raw`
+is_cut = false
 if event == {} {
-  head = parse_regex(message, r'^(?P<text>.*?[}]),"(?:request|response)Object":').text ?? ""
+  head = parse_regex(message, r'^(?P<text>.*?[}]),"(?:request|response)Object":').text ?? parse_regex(message, r'^(?P<text>.*?),"responseStatus":[{]').text ?? ""
   tail = parse_regex(message, r'(?P<text>,"requestReceivedTimestamp":"[^"]*","stageTimestamp":"[^"]*"(?:,"annotations":[{](?:"(?:[^"\\]|\\.)*"[:,]?)*[}])?)[}]\z').text ?? ""
+  is_cut = tail == ""
   event = object(parse_json(head + tail + "}") ?? null) ?? {}
   event.annotations."audit.k8s.io/truncated" = "true"
 }`;
@@ -47,8 +51,25 @@ const OMIT_MANAGED_FIELDS = `
     }
   }`;
 
+function renderQuoteRemoval(keepsEnv: boolean): string {
+  return toQuoteFilters(keepsEnv)
+    .map(({ bodies, condition }) => {
+      const fields = [...QUOTING_FIELDS.map((field) => `responseStatus.${field}`), ...bodies];
+      return `  if ${renderCondition(condition, VRL)} { ${fields.map((field) => `del(event.${field})`).join('; ')} }\n`;
+    })
+    .join('');
+}
+
+/** Vector expands `$1` in its configuration, but not in a program's own file. */
+const BLANK_ENV = `
+  if match(message, r'${HAS_ENV}') {${ENV_PATTERNS.map(
+    (pattern) => `
+    message = replace(message, r'${pattern.source}', "${listGroups(pattern, (group) => `$${group}`)}")`,
+  ).join('')}
+  }`;
+
 /** Renders a program for Vector's `remap` transform. */
-export function renderVectorProgram(policy: AuditPolicy): string {
+export function renderVectorProgram(policy: AuditPolicy, keepsEnv: boolean): string {
   const rules = toFilterRules(policy);
   return `# An audit policy as a program for Vector's transform "remap".
 # The message must be the text of one event. Other messages pass unchanged.
@@ -58,6 +79,7 @@ if exists(event.auditID) {
   request = { "apiGroup": "", "namespace": "", "subresource": "", "name": "" }
   request = merge(request, object(event.objectRef) ?? {})
   request.verb = event.verb
+  request.message = event.responseStatus.message
   subresource = string(event.objectRef.subresource) ?? ""
   if event.verb == "create" && subresource == "" { request.name = "" }
   request.target = event.objectRef.resource
@@ -86,7 +108,9 @@ ${rules.map(renderStatement).join('')}\
     event.level = decision.level
     del(event.responseObject)
   }${omitsManagedFields(rules) ? OMIT_MANAGED_FIELDS : ''}
-  if event != recorded { .message = encode_json(event) }
+${renderQuoteRemoval(keepsEnv)}\
+  if is_cut || event != recorded { message = encode_json(event) }${keepsEnv ? '' : BLANK_ENV}
+  .message = message
 }
 `;
 }

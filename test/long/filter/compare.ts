@@ -15,13 +15,14 @@ import { buildEvents, computeExpectedLine, type RequestEvent } from '../../colle
 import { EVERY_CONDITION, UNUSUAL_NAMES, getVerifiedPath } from '../../collectors/policy.ts';
 import { dig } from '../../support/json.ts';
 import { readDocuments } from '../../support/read-documents.ts';
+import { assertFiltersSecrets } from './secrets.ts';
 
 interface Case {
   policy: AuditPolicy;
   events: readonly RequestEvent[];
 }
 
-/** Lines that are not events, or are truncated events. They must pass through unchanged. */
+/** Lines that are not events, or are cut before their user. They must pass through unchanged. */
 const OTHER_LINES = [
   '',
   'auditID',
@@ -35,6 +36,7 @@ const OTHER_LINES = [
  * text for the unit test.
  */
 export async function compareFilter(collector: Collector, share: number): Promise<number> {
+  await assertFiltersSecrets(collector, FORMS[collector]);
   const cases = await loadCases(share);
   let different = 0;
   for (const form of FORMS[collector]) different += await compareForm(collector, cases, form);

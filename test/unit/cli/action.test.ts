@@ -85,12 +85,21 @@ describe('action.yml', () => {
     },
   );
 
+  test('by default, the GitHub action fails for a valid policy that admission denies', () => {
+    folder.write(
+      'leaking/policy.yaml',
+      'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Request}]',
+    );
+    expect(['validate', ''].map((command) => runAction({ args: 'leaking', command }).status)).toEqual([0, 1]);
+    expect(runAction({ args: 'leaking' }).status).toBe(1);
+  });
+
   /** Returns the arguments that the action passes to the program. */
   const captureArguments = (args: string): string[] => {
     const action = new TestFolder();
     action.write('tools/run.sh', `#!/bin/sh\nprintf '<%s>\\n' "$@"\n`);
     chmodSync(join(action.path, 'tools/run.sh'), 0o755);
-    const { stdout } = runAction({ args }, action.path);
+    const { stdout } = runAction({ args, command: 'lint' }, action.path);
     action.remove();
     return Array.from(stdout.matchAll(/^<(.*)>$/gm), ([, argument = '']) => argument).slice(1);
   };

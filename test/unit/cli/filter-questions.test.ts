@@ -3,7 +3,6 @@ import { jest } from '@jest/globals';
 import fc from 'fast-check';
 import { Timeline } from '../../../src/cli/commands/filter/timeline.ts';
 import { Table } from '../../../src/cli/output/table.ts';
-import type { Row } from '../../../src/logs/search/row.ts';
 import { compileWildcards } from '../../../src/logs/search/wildcard.ts';
 import { toJsonLines, urlEvent } from '../logs/simulate/events.ts';
 import { run } from './run.ts';
@@ -23,7 +22,7 @@ test.each<[string, string, RegExp, RegExp]>([
   ['a-list-reads-the-secret', '--resource secrets -n shop', /omar.*lena/s, /noor/],
   ['a-list-reads-the-secret', '--resource secrets --name db --no-related', /ida/, /omar|lena/],
   ['a-reason-full-of-backslashes', '--failed --resource pods', /\(container "app" must not/, /\\/],
-  ['a-reason-full-of-backslashes', '--failed --resource secrets', /the name is taken/, /\(dry run\)$/m],
+  ['a-reason-full-of-backslashes', '--failed --resource configmaps', /the name is taken/, /\(dry run\)$/m],
   ['who-scaled-it', '--resource deployments --name web --verb update,patch', /ida.*omar.*\/scale/s, /noor/],
   [
     'who-scaled-it',
@@ -130,18 +129,16 @@ test.each(QUESTIONS.map(([, question = '', options = '']) => [question, options]
 test('a table can hold the 130,000 events of one document', () =>
   expect(new Table(['A']).withHeader(Array<string[]>(130_000).fill(['x']))).toHaveLength(260_002));
 
-test('a timeline is sorted stably, however many rows go through its temporary file', async () => {
+test('a timeline is sorted stably, however many rows are compressed', () => {
   const anyRows = fc.array(fc.tuple(fc.nat(50), fc.array(fc.string({ unit: 'binary' }), { maxLength: 2 })), {
     maxLength: 400,
     size: 'max',
   });
-  await fc.assert(
-    fc.asyncProperty(anyRows, fc.integer({ min: 100, max: 5000 }), async (rows, maxRunCharacters) => {
+  fc.assert(
+    fc.property(anyRows, fc.integer({ min: 100, max: 50_000 }), (rows, maxRunCharacters) => {
       const timeline = new Timeline(maxRunCharacters);
-      await timeline.add(rows);
-      const sorted: Row[] = [];
-      for await (const batch of timeline.read()) sorted.push(...batch);
-      await timeline.close();
+      timeline.add(rows);
+      const sorted = [...timeline.read()].flat();
       expect(sorted).toEqual(rows.toSorted(([a], [b]) => a - b));
     }),
     { numRuns: 20 },

@@ -134,7 +134,7 @@ describe('selectors', () => {
     expect(code).toBe(1);
     expect(out).toContain('jane');
     expect(out).not.toContain('cut');
-    expect(err).toContain('1 audit event could not be read. Truncated events are skipped.');
+    expect(err).toContain('1 audit event could not be read. Truncated events are read without their bodies');
   });
 });
 

@@ -118,11 +118,12 @@ describe('unreadable lines', () => {
     ['within a character', Buffer.from(LINES[2]!).subarray(0, LINES[2]!.indexOf('ë') + 1)],
     ['at its beginning', Buffer.from(LINE.slice(LINE.indexOf('"verb"')))],
     ['in a record', Buffer.from(JSON.stringify({ log: `${LINE.slice(0, 300)}\n`, stream: 'stdout' }))],
-  ])('filter passes through an event that is truncated %s, regardless of the policy', async (_, cut) => {
+  ])('filter passes through an event that is truncated %s, but not through a policy', async (_, cut) => {
     const none = folder.write('none.yaml', `${HEAD}rules: [{level: None}]\n`);
     const stdin = Buffer.concat([Buffer.from(`${LINE}\n`), cut, Buffer.from(`\n${LINES[1]!}\n`)]);
-    const { code, data, err } = await filter(['-f', none], { stdin });
-    expect({ code, data }).toEqual({ code: 1, data: Buffer.concat([cut, Buffer.from('\n')]) });
+    expect(await filter(['-f', none], { stdin })).toMatchObject({ code: 1, data: Buffer.alloc(0) });
+    const { code, data, err } = await filter([], { stdin });
+    expect({ code, data }).toEqual({ code: 1, data: stdin });
     expect(err).toBe(
       '1 audit event could not be read. Truncated events pass unchanged. The first: standard input:2: the audit event is damaged or cut off.\n',
     );

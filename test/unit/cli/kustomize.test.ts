@@ -103,16 +103,16 @@ test.each([
   [WITH_TARGET, '- {op: move, from: /a, path: /b}', 'only add, replace and remove are evaluated'],
   [WITH_TARGET, '- {op: remove, path: /spec/policy/rules/7}', 'the base has no /spec/policy/rules/7'],
 ])(
-  'given the kustomization %s, the unsupported patch %j is reported as skipped',
+  'given the kustomization %s, the unsupported patch %j fails the check',
   async (kustomization, patch, reason) => {
     const { code, err } = await check(
       buildRepository(kustomization, { 'prod/p.yaml': patch }),
       'prod/p.yaml',
     );
     expect(err).toBe(
-      `skipped prod/p.yaml: a kustomize patch, and ${reason}. Check the output of "kubectl kustomize"\n`,
+      `error: prod/p.yaml: a kustomize patch, and ${reason}. Check the output of "kubectl kustomize"\n`,
     );
-    expect(code).toBe(0);
+    expect(code).toBe(2);
   },
 );
 
@@ -131,5 +131,5 @@ test('kustomizations that include each other do not cause an infinite loop', asy
     'base/kustomization.yaml': 'resources: [../prod, ., .]',
     'prod/p.yaml': SMALLER,
   });
-  expect((await check(files)).err).toContain('skipped prod/p.yaml: a kustomize patch');
+  expect((await check(files)).err).toContain('error: prod/p.yaml: a kustomize patch');
 });

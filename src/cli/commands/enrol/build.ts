@@ -13,16 +13,34 @@ export async function traceBuild(
   folder: string,
 ): Promise<Map<string, Set<Kustomization>>> {
   const paths = new Map<string, Set<Kustomization>>();
-  const visit = async (path: string, parents: readonly Kustomization[]): Promise<void> => {
+  const visit = async (
+    path: string,
+    parents: readonly Kustomization[],
+    route: readonly string[],
+  ): Promise<void> => {
     const own = MANIFEST_NAME.test(path) ? undefined : await reader.readFolder(path);
-    if (own && parents.includes(own)) return;
-    const chain = own ? [...parents, own] : parents;
+    if (own && route.includes(path)) return;
+    const chain = own ? [...parents, ...(await listWithComponents(reader, own))] : parents;
     const known = paths.get(path) ?? new Set();
     for (const each of chain) known.add(each);
     paths.set(path, known);
     for (const entry of ['resources', 'bases', 'components'].flatMap((field) => getList(own?.value, field)))
-      await visit(resolve(path, String(entry)), chain);
+      await visit(resolve(path, String(entry)), chain, [...route, path]);
   };
-  await visit(resolve(folder), []);
+  await visit(resolve(folder), [], []);
   return paths;
+}
+
+/** A component transforms all objects of the kustomization that lists it. */
+async function listWithComponents(
+  reader: KustomizationReader,
+  first: Kustomization,
+): Promise<Kustomization[]> {
+  const found = new Set([first]);
+  for (const { folder, value } of found)
+    for (const entry of getList(value, 'components')) {
+      const component = await reader.readFolder(resolve(folder, String(entry)));
+      if (component) found.add(component);
+    }
+  return [...found];
 }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { readObjects } from '../../../analysis/embedded/objects.ts';
-import { getString } from '../../../api/json.ts';
+import { at, getString } from '../../../api/json.ts';
 import { KustomizationReader } from '../../input/kustomizations.ts';
 import { UsageError } from '../../io.ts';
 import { MANIFEST_NAME, traceBuild } from './build.ts';
@@ -11,6 +11,7 @@ import { KUSTOMIZATION } from './layout.ts';
 
 /** This module checks that the new files change nothing else that the folder or its parents build. */
 
+const RENAMING_FIELDS = ['namePrefix', 'nameSuffix', 'transformers'];
 const OTHER_KUSTOMIZATIONS = ['kustomization.yml', 'Kustomization'];
 
 /**
@@ -71,9 +72,9 @@ export async function requireFittingBuilds(
     if (!build.has(root)) continue;
     for (const { source, value } of build.get(root) ?? []) {
       const namespace = getString(value, 'namespace');
-      const field = ['namePrefix', 'nameSuffix'].find((each) => getString(value, each));
+      const field = RENAMING_FIELDS.find((each) => at(value, each));
       if (field !== undefined || (namespace && namespaces.some((each) => each !== namespace)))
-        throw reject(`${source.name} sets ${field ?? 'namespace'}, which would change the new objects`);
+        throw reject(`${source.name} sets ${field ?? 'namespace'}, which can change the new objects`);
     }
     for (const [path, chain] of build) {
       if (

@@ -20,6 +20,7 @@ interface Options extends Selectors {
   for?: Collector;
   output?: 'json' | 'table' | 'wide';
   related?: boolean;
+  keepEnv?: boolean;
 }
 
 const help = (name: string) => `
@@ -53,8 +54,9 @@ role alice. In "A via B", B is the connecting address, and A comes from a header
 that a client can forge. -o wide adds the user agent, and the cluster or file.
 
 JSON has every stage, in the log's order. Unmodified events are copied exactly.
-Duplicates within the last two million matches are dropped. Truncated events are
-passed through regardless of the policy, but selectors and the table skip them.
+A failed write loses its error message if that can quote a Secret or a token.
+Duplicates within the last two million matches are dropped. With a selector, a
+policy or the table, a truncated event is read without its bodies.
 An event is skipped and reported if a field is nested more than ${MAX_FIELD_DEPTH} levels
 deep, or a body more than ${MAX_BODY_DEPTH}.
 A filter can only remove data. It cannot restore events that the API server did
@@ -84,13 +86,14 @@ export function addFilter(program: Command, io: Io, finish: Finish): void {
         'print a configuration that applies the policy in a log collector',
       ).choices(COLLECTORS),
     )
+    .option('--keep-env', "with --for: do not blank the values of containers' env")
     .addHelpText('after', help(io.programName))
     .action(async (paths: string[], options: Options) => finish(await run(paths, options, io)));
 }
 
 async function run(
   given: readonly string[],
-  { filename, for: collector, output, related, ...selectors }: Options,
+  { filename, for: collector, keepEnv = false, output, related, ...selectors }: Options,
   io: Io,
 ): Promise<ExitCode> {
   const paths = given.length === 0 && io.isInteractive !== true ? ['-'] : given;
@@ -111,7 +114,7 @@ async function run(
   const [policy, ...others] = filename === undefined ? [] : await readPolicies(filename, undefined, io);
   if (others.length > 0) throw new UsageError('filter takes one policy.');
   if (policy !== undefined && policy.accepted === undefined) {
-    io.err(formatProblems(policy.source, policy.problems));
+    io.err(formatProblems(policy.source, policy.problems, policy));
     return EXIT.problems;
   }
   const all = { rules: [{ level: 'RequestResponse' }] };
@@ -129,6 +132,6 @@ async function run(
       },
       io,
     );
-  await write(Buffer.from(renderCollectorConfig(accepted.policy, collector)), io);
+  await write(Buffer.from(renderCollectorConfig(accepted.policy, collector, keepEnv)), io);
   return EXIT.ok;
 }

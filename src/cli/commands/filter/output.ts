@@ -3,9 +3,11 @@ import type { DecodedText } from '../../../logs/audit-log/json-text.ts';
 import {
   CLUSTER_COLUMNS,
   COLUMNS,
+  FILE_COLUMNS,
   listCellsWithCluster,
   WIDE_COLUMNS,
   type Row,
+  type RowFile,
 } from '../../../logs/search/row.ts';
 import type { Io } from '../../io.ts';
 import type { Progress } from '../../output/progress.ts';
@@ -22,11 +24,13 @@ export class Output {
   #hasHeader = false;
   #hasClusterColumn = false;
   readonly #isWide: boolean;
+  readonly #showsFiles: boolean;
   /** Whether rows had already been printed when a second cluster appeared. */
   hasSecondHeader = false;
 
-  constructor(io: Io, progress: Progress, clusters: Clusters, isWide: boolean) {
+  constructor(io: Io, progress: Progress, clusters: Clusters, { isOrigin, isWide }: Omit<RowFile, 'name'>) {
     this.#table = new Table(isWide ? WIDE_COLUMNS : COLUMNS, 2);
+    this.#showsFiles = isOrigin;
     this.#io = io;
     this.#progress = progress;
     this.#clusters = clusters;
@@ -45,8 +49,10 @@ export class Output {
   }
 
   #addRows(rows: readonly Row[]): void {
-    if (this.#clusters.hasSeveral && !this.#hasClusterColumn && !this.#isWide) {
-      this.#table = new Table(CLUSTER_COLUMNS, 2);
+    const clusters = this.#clusters;
+    const hasFiles = this.#showsFiles && clusters.hasUnnamed;
+    if ((clusters.hasSeveral || hasFiles) && !this.#hasClusterColumn && !this.#isWide) {
+      this.#table = new Table(hasFiles ? FILE_COLUMNS : CLUSTER_COLUMNS, 2);
       this.#hasClusterColumn = true;
       this.hasSecondHeader = this.#hasHeader;
       this.#hasHeader = false;

@@ -21,25 +21,21 @@ export class RowQueue {
   }
 
   /** Takes the rows of one chunk of input, and returns those that can be printed now. */
-  async add(rows: readonly Row[]): Promise<readonly Row[]> {
+  add(rows: readonly Row[]): readonly Row[] {
     const isUndecided = this.#canWait && this.#clusters.first !== undefined && !this.#clusters.hasSeveral;
-    if (this.#isSorted) await this.#timeline.add(rows);
+    if (this.#isSorted) this.#timeline.add(rows);
     else if (!isUndecided && this.#heldChunks === 0) return rows;
     else if (rows.length > 0) {
       // The chunk's number takes the place of the time, so the rows keep their order.
       const chunk = ++this.#heldChunks;
-      await this.#timeline.add(rows.map(([, ...rest]) => [chunk, ...rest]));
+      this.#timeline.add(rows.map(([, ...rest]) => [chunk, ...rest]));
     }
     return [];
   }
 
   /** Yields the rows that have waited. Unsorted rows come in their chunks, so that waiting does not change the widths of the columns. */
-  async *read(): AsyncGenerator<Row[]> {
-    for await (const rows of this.#timeline.read())
+  *read(): Generator<Row[]> {
+    for (const rows of this.#timeline.read())
       yield* this.#isSorted ? [rows] : Map.groupBy(rows, ([chunk]) => chunk).values();
-  }
-
-  async close(): Promise<void> {
-    await this.#timeline.close();
   }
 }

@@ -7,8 +7,10 @@ const MAX_NAMES = 1000;
 export class Clusters {
   readonly #names = new Set<string>();
   first: string | undefined;
+  hasUnnamed = false;
 
   add(name: string | undefined): void {
+    this.hasUnnamed ||= name === undefined;
     if (name === undefined || this.#names.has(name) || this.#names.size === MAX_NAMES) return;
     const copy = copyString(name);
     this.#names.add(copy);
@@ -21,13 +23,5 @@ export class Clusters {
 
   list(): string[] {
     return [...this.#names].sort();
-  }
-
-  /**
-   * Returns the key within which events may be joined or dropped as duplicates. Until a second cluster appears, all events have the same
-   * key, so that a cluster's export can overlap with its own log file.
-   */
-  getKey(name: string | undefined): string {
-    return !this.hasSeveral || name === this.first ? '' : `/${name ?? ''}`;
   }
 }
