@@ -33,6 +33,12 @@ local RULES = {
     matches = function(request) return (request.verb == "get" or request.verb == "post") end },
 }
 
+local KEEPS_ENV, QUOTING_FIELDS = false, { "message", "details" }
+local QUOTES = {
+  { bodies = { "requestObject", "responseObject" }, matches = function(request) return request.message ~= nil and (request.verb == "create" or request.verb == "update" or request.verb == "patch") and (request.resource == "secrets" or request.resource == "tokenreviews" or request.resource == "oauthclients") end },
+  { bodies = { "responseObject" }, matches = function(request) return request.message ~= nil and (request.verb == "create" or request.verb == "update" or request.verb == "patch") and (request.message:find("patch: Invalid value: ", 1, true) or request.message:find("Env:", 1, true) or request.message:find("\034Env\034:", 1, true) or request.message:find("\034env\034:", 1, true)) end },
+}
+
 local ESCAPES = { b = "\b", f = "\f", n = "\n", r = "\r", t = "\t" }
 
 local function utf8_of(code)
@@ -103,7 +109,7 @@ local function decode(text, at, layouts, depth)
   return value, at + 1
 end
 
--- A value may be removed, or replaced by a word.
+-- A value may be removed, or replaced by a string.
 local function encode(text, value, layouts)
   local parts, members = {}, layouts[value]
   for _, member in ipairs(members) do
@@ -113,7 +119,7 @@ local function encode(text, value, layouts)
     elseif now == member.value then
       parts[#parts + 1] = text:sub(member.start, member.after - 1)
     elseif now ~= nil then
-      parts[#parts + 1] = name .. '"' .. now .. '"'
+      parts[#parts + 1] = name .. '"' .. now:gsub('[%c"\\]', function(byte) return ("\\u%04x"):format(byte:byte()) end) .. '"'
     end
   end
   return members.open .. table.concat(parts, ",") .. members.close
@@ -135,11 +141,32 @@ local function request_of(event)
   if event.verb == "create" and request.subresource == "" then request.name = "" end
   request.target = request.subresource == "" and request.resource or (request.resource or "") .. "/" .. request.subresource
   request.path = (event.requestURI or ""):match("^[^?]*"):gsub("%%(%x%x)", function(code) return string.char(tonumber(code, 16)) end)
+  if type(field(event.responseStatus, "message")) == "string" then request.message = event.responseStatus.message end
   if username and username ~= "" then
     request.username = username
     for _, group in ipairs(fields(event.user, "groups")) do request.groups[group] = true end
   end
   return request
+end
+
+-- Blanks the values of env, also in a JSON patch, and in the JSON of an annotation. Returns whether it has changed anything.
+local function blank_env(owner, is_env)
+  if type(owner) ~= "table" then return false end
+  local path, changed = type(owner.path) == "string" and owner.path or "", false
+  if (is_env or path:find("/env/%d+/value$")) and type(owner.value) == "string" and owner.value ~= "" then
+    owner.value, changed = "", true
+  end
+  for name, value in pairs(owner) do
+    if type(value) == "string" and value:find('^{.*["/]env["/]') then
+      local layouts = {}
+      local is_read, inner = pcall(decode, value, 1, layouts, 0)
+      if is_read and blank_env(inner) then owner[name], changed = encode(value, inner, layouts) .. value:match("%s*$"), true end
+    else
+      local is_entry = name == "env" or (is_env and type(name) == "number") or (name == "value" and (path .. "/"):find("/env/"))
+      changed = blank_env(value, is_entry) or changed
+    end
+  end
+  return changed
 end
 
 -- Returns nil to drop the event. Otherwise it shortens the event, and returns whether that has changed it.
@@ -173,20 +200,36 @@ local function apply(event)
       remove(field(field(row, "object"), "metadata"), "managedFields")
     end
   end
-  return changed
+  for _, rule in ipairs(QUOTES) do
+    if rule.matches(request) then
+      for _, name in ipairs(QUOTING_FIELDS) do remove(event.responseStatus, name) end
+      for _, name in ipairs(rule.bodies) do remove(event, name) end
+    end
+  end
+  return not KEEPS_ENV and blank_env(event) or changed
+end
+
+local function read(text, layouts)
+  local is_read, decoded, after = pcall(decode, text, text:find("%S"), layouts, 0)
+  return is_read and not text:find("%S", after) and decoded
 end
 
 -- Returns nil to drop the record. Otherwise it returns what is left of a value, and whether that differs.
 local function filtered(value)
-  local event, layouts = value, {}
+  local event, text, layouts = value, value, {}
   if type(value) == "string" and value:find('"auditID"', 1, true) then
-    local is_read, decoded, after = pcall(decode, value, value:find("%S"), layouts, 0)
-    event = is_read and not value:find("%S", after) and decoded
+    event = read(value, layouts)
+    -- An event that was cut keeps the fields before its bodies.
+    local head = not event and (value:match('^(.-}),"re%a+Object":') or value:match('^(.-),"responseStatus":{'))
+    if head then
+      text = head .. ',"annotations":{"audit.k8s.io/truncated":"true"}}'
+      event = read(text, layouts)
+    end
   end
   if field(event, "auditID") == nil then return value, false end
   local changed = apply(event)
   if changed == nil then return nil end
-  return changed and event ~= value and encode(value, event, layouts) or value, changed
+  return changed and event ~= value and encode(text, event, layouts) or text, changed or text ~= value
 end
 
 -- The first result is -1 to drop the record, 0 to keep it as it is, and 2 to replace it.

@@ -7,6 +7,7 @@ const relations = {
   is: (value: unknown, text: string) => value === text,
   includes: (value: unknown, text: string) => (value as string[]).includes(text),
   startsWith: (value: unknown, text: string) => (value as string).startsWith(text),
+  contains: (value: unknown, text: string) => (value as string).includes(text),
   exists: (value: unknown) => value !== undefined,
   isMissing: (value: unknown) => value === undefined,
 };
