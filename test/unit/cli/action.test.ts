@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, readFileSync, rmSync , rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { TestFolder } from './run.ts';
@@ -92,6 +92,7 @@ describe('action.yml', () => {
     );
     expect(['validate', ''].map((command) => runAction({ args: 'leaking', command }).status)).toEqual([0, 1]);
     expect(runAction({ args: 'leaking' }).status).toBe(1);
+    rmSync(join(folder.path, 'leaking'), { recursive: true });
   });
 
   /** Returns the arguments that the action passes to the program. */

@@ -70,7 +70,7 @@ test('generate --list shows all presets', async () => {
       .slice(1, -1)
       .map((line) => line.split(' ')[0]),
   ).toEqual([...NAMES, 'minimum-cis', 'minimum-pci']);
-  expect(out).toMatch(/^humans .*\(--group, --known-apis\)$/m);
+  expect(out).toMatch(/^humans .*\(--group\) \(--known-apis\)$/m);
   expect(out).toMatch(/^gke .*\(--known-apis\)$/m);
 });
 
