@@ -57,7 +57,8 @@ export class Shipping {
 
   /** Takes every step that shipping needs. */
   setUp(cluster: SimulatedCluster): void {
-    if (!this.#stores.has(cluster.namespace)) this.setStore(cluster.namespace, 'first');
+    // A rebuild from Git has deleted the ConfigMaps.
+    this.setStore(cluster.namespace, this.#stores.get(cluster.namespace) ?? 'first');
     this.label(cluster);
     this.deliver(cluster);
   }
