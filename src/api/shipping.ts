@@ -11,3 +11,6 @@ export const HOLDS = 'holds';
 export const STORE_SECRET = 'audit-store';
 /** The guard's termination grace period. */
 export const MAX_HOLD_SECONDS = 24 * 3600;
+
+/** Matches the name of each Namespace that serves as a proof. */
+export const PROOF_NAMES = /audit-log-shipped-[0-9a-f]{8}/g;

@@ -34,8 +34,8 @@ export class Progress {
 
 /** A new file must never appear with the present time. */
 function setTime(path: string, time: Date): void {
-  if (existsSync(path)) return utimesSync(path, time, time);
-  writeFileSync(`${path}.next`, '');
-  utimesSync(`${path}.next`, time, time);
-  renameSync(`${path}.next`, path);
+  const target = existsSync(path) ? path : `${path}.next`;
+  if (target !== path) writeFileSync(target, '');
+  utimesSync(target, time, time);
+  if (target !== path) renameSync(target, path);
 }

@@ -97,7 +97,7 @@ export function assertRedacted(before: readonly string[], after: readonly string
   assert.match(was, SECRET_VALUE);
   assert.match(was, ENV_VALUE);
   assert.doesNotMatch(is, SECRET_VALUE);
-  assert.equal(ENV_VALUE.test(is), keepsEnv, is);
+  assert.equal(is.search(ENV_VALUE) >= 0, keepsEnv, is);
   if (!is.includes('requestObject')) return;
   assert.match(is, /example\/web:9/);
   const job = dig(JSON.parse(after.find((line) => line.includes('"code":201'))!), 'requestObject');

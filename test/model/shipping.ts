@@ -26,7 +26,8 @@ export class Shipping {
   setStore(namespace: string, store: string | undefined): void {
     if (store === undefined) {
       this.#stores.delete(namespace);
-      return this.#model.api.remove(toPath(kinds.RESOURCE_SETS, { namespace, name: SHIPPING }));
+      this.#model.api.remove(toPath(kinds.RESOURCE_SETS, { namespace, name: SHIPPING }));
+      return;
     }
     this.#stores.set(namespace, store);
     this.#patch(kinds.RESOURCE_SETS, { namespace, name: SHIPPING }, {});
@@ -71,7 +72,7 @@ export class Shipping {
   /** Whether replacing the cluster's nodes would delete a log that the guarantee covers. */
   isAtRisk(cluster: SimulatedCluster): boolean {
     const { mountedHash, name, namespace, traits } = cluster;
-    const isCovered = traits.hasClass || traits.injection !== undefined || this.isLabelled(cluster);
+    const isCovered = traits.hasClass === true || traits.injection !== undefined || this.isLabelled(cluster);
     const audits = mountedHash !== NONE || traits.hasOwnPolicy === true;
     const store = this.isLabelled(cluster) ? this.#stores.get(namespace) : undefined;
     const hasProof = store !== undefined && this.#shippedTo.get(cluster) === store;

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { getList } from '../../api/json.ts';
 import * as kinds from '../../api/kinds.ts';
 import { LABEL_SHIPPING } from '../../api/names.ts';
-import { GUARD, SHIPPER, SHIPPING, SHIPPING_PROOF } from '../../api/shipping.ts';
+import { GUARD, SHIPPER, SHIPPING, PROOF_NAMES } from '../../api/shipping.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
 import { listAll } from '../../framework/kube/list-all.ts';
@@ -127,9 +127,9 @@ async function deleteWorkloads(client: KubeClient): Promise<void> {
     });
   for (const kind of RBAC_KINDS)
     await remove(kind, { name: SHIPPER, ...(kind.namespaced && { namespace: 'kube-system' }) });
-  const isOwn = new RegExp(`^(?:${SHIPPING}|${SHIPPING_PROOF}-[0-9a-f]{8})$`);
+  const isOwn = (name: string) => name === SHIPPING || name.match(PROOF_NAMES)?.[0] === name;
   for (const { deleting, name } of await listAll(client, kinds.NAMESPACES, {}, readObjectMeta))
-    if (isOwn.test(name) && !deleting) await remove(kinds.NAMESPACES, { name });
+    if (isOwn(name) && !deleting) await remove(kinds.NAMESPACES, { name });
   // On a broken node, a guard would stay for its whole grace period.
   for (const name of selectPods(await listOwnPods(client), GUARD).map(getName))
     await remove(kinds.PODS, { namespace: SHIPPING, name }, { isForced: true });

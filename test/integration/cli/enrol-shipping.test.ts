@@ -147,7 +147,7 @@ test('clusters that are enrolled elsewhere ship their own log, unless they canno
   const { out, text } = await enrol('audit', '-A');
   expect(text).toMatch(/hosted\/pods: Skipped for shipping, because its control plane is hosted/);
   expect(text).toMatch(/team\/odd: Skipped/);
-  expect(out.match(/kubectl label \S+ (.*?) auditpolicy/)?.[1]).toBe('-n team own');
+  expect(/kubectl label \S+ (.*?) auditpolicy/.exec(out)?.[1]).toBe('-n team own');
   expect(read(WORKLOADS).match(/--file=\/node\/srv\/audit\/api.log|path: \/srv\/audit\b/g)).toHaveLength(4);
   expect(readProof()).not.toBe(before);
   expect(await apply('audit')).not.toMatch(/clusterauditpolicy.* created/);

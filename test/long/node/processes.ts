@@ -38,7 +38,7 @@ export async function execute([program = '', ...args]: readonly string[], input 
 }
 
 /** Calls `check` every second until it no longer throws, and returns its value. Rejects immediately after an interruption. */
-export async function until<T>(check: () => Promise<T>, maxAttempts = MAX_ATTEMPTS): Promise<T> {
+export async function until<T>(check: () => Promise<T> | T, maxAttempts = MAX_ATTEMPTS): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await check();

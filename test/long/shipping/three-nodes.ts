@@ -83,7 +83,7 @@ const addRule = (site: Site, user: string) => editPolicy(site, '    rules:\n', `
 
 async function waitForUpdate(site: Site, before: readonly string[]): Promise<void> {
   await until(
-    async () =>
+    () =>
       assert.deepEqual(
         listNodes(site).filter((name) => before.includes(name)),
         [],
@@ -129,7 +129,7 @@ async function editBadly(site: Site, gateway: Gateway): Promise<void> {
   await addRule(site, FATAL);
   await site.waitForPolicy('ChangeHalted');
   await editPolicy(site, formatRule(FATAL), '');
-  await until(async () => assert.deepEqual(listNodes(site), before));
+  await until(() => assert.deepEqual(listNodes(site), before));
   await waitForReason(site, 'Succeeded');
   gateway.failure = undefined;
 }
@@ -180,7 +180,7 @@ async function repairNode(site: Site, gateway: Gateway): Promise<void> {
     assert.ok((await site.listMachines()).some(({ metadata }) => metadata.deletionTimestamp)),
   );
   await site.run('kubectl delete -n fleet machinehealthcheck edge-1');
-  await until(async () => assert.ok(!listNodes(site).includes(sick)), 180);
+  await until(() => assert.ok(!listNodes(site).includes(sick)), 180);
   await until(async () => assert.equal((await listRunningGuards(site)).length, 3));
   await site.run(
     'kubectl wait -n fleet cluster/edge-1 --for=condition=ControlPlaneMachinesReady --timeout=5m',
@@ -198,7 +198,7 @@ async function removeShipping(site: Site, gateway: Gateway): Promise<void> {
     return found;
   });
   await site.run(release);
-  await until(async () => assert.ok(!listNodes(site).includes(first)), 90);
+  await until(() => assert.ok(!listNodes(site).includes(first)), 90);
   await until(async () => assert.match(await readVerify(site), new RegExp(`"${first}"\\s+was\\s+deleted`)));
   await until(async () => assert.equal((await listRunningGuards(site)).length, 3));
   await site.run(
@@ -209,7 +209,7 @@ async function removeShipping(site: Site, gateway: Gateway): Promise<void> {
   await site.run(`kubectl delete machine -n fleet ${second} --wait=false`);
   await until(async () => assert.match(await site.readStatus(), /kubectl label machine/));
   site.record(await site.follow('docs/shipping.md', 'unship'));
-  await until(async () => assert.ok(!listNodes(site).includes(second)), 90);
+  await until(() => assert.ok(!listNodes(site).includes(second)), 90);
   await until(async () =>
     assert.doesNotMatch(
       await site.run(`${WORKLOAD} get namespaces,clusterroles,clusterrolebindings,roles,rolebindings -A`),

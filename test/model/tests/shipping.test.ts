@@ -86,7 +86,8 @@ describe.each(GATED)('with %s', (_, traits) => {
       await s.passUntil(() => s.model.isHalted(s.hash('B')));
       s.model.shipping.setStore('ns', undefined);
       s.edit('C');
-      await s.passUntil(() => s.written('edge') === 'C', 3);
+      await s.pass(3);
+      expect(s.written('edge')).toBe('C');
     }));
 });
 

@@ -35,7 +35,10 @@ describe.each(Object.entries(PLACES))('a patch in %s that cannot be applied', (f
   test.each(['lint', 'validate'])('fails %s, unless it cannot change the rules', async (command) => {
     const path = dirname(folder.write(`${file}-case/policy.yaml`, manifest('level: Metadata')));
     folder.write(`${file}-case/${file}`, write(LEAK));
-    expect(await run([command, path])).toMatchObject({ code: 2, err: expect.stringContaining(file) });
+    expect(await run([command, path])).toMatchObject({
+      code: 2,
+      err: expect.stringContaining(file) as string,
+    });
     folder.write(`${file}-case/${file}`, write(WAVE));
     expect((await run([command, path])).code).toBe(0);
   });

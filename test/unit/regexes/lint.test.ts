@@ -1,4 +1,5 @@
 import { Linter } from 'eslint';
+import { ENV_PATTERNS, HAS_ENV } from '../../../src/logs/redaction/rules.ts';
 import { HEAD, TAIL } from '../../../src/logs/search/skim.ts';
 
 /** Returns the IDs of the ESLint rules that reject this expression in src/. */
@@ -29,4 +30,9 @@ test('ESLint accepts a regular expression that runs in linear time', async () =>
 
 test('the expressions that skim a log line run in linear time', async () => {
   expect(await lintExpression(`[${String(HEAD)}, ${String(TAIL)}]`)).toEqual([]);
+});
+
+test('the expressions that blank env run in linear time', async () => {
+  const expressions = [HAS_ENV, ...ENV_PATTERNS.map(({ source }) => source)].map((each) => new RegExp(each));
+  expect(await lintExpression(`[${expressions.join()}]`)).toEqual([]);
 });

@@ -1,20 +1,19 @@
 import { readObjects } from '../../../analysis/embedded/objects.ts';
 import { at } from '../../../api/json.ts';
 import { CONFIG_MAPS } from '../../../api/kinds.ts';
-import { SHIPPING_PROOF } from '../../../api/shipping.ts';
+import { PROOF_NAMES, SHIPPING_PROOF } from '../../../api/shipping.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
 import type { Session } from '../../fleet/read/session.ts';
 import type { Input } from '../../input/files.ts';
 
-const PROOF_NAME = new RegExp(`${SHIPPING_PROOF}-[0-9a-f]{8}`);
-const nameProof = (configMap: unknown) => PROOF_NAME.exec(JSON.stringify(at(configMap, 'data') ?? ''))?.[0];
+const nameProof = (configMap: unknown) => JSON.stringify(at(configMap, 'data') ?? '').match(PROOF_NAMES)?.[0];
 
 /** The forecast uses today's proofs, which new settings end. All namespaces of a folder share those settings, so one is compared. */
 export async function warnAboutShipping({ client }: Session, inputs: readonly Input[]): Promise<string[]> {
   const documents = inputs.flatMap(({ text }) => text.split(/^---$/m));
   const copies = documents.filter(
-    (text) => text.includes(`name: ${SHIPPING_PROOF}\n`) && PROOF_NAME.test(text),
+    (text) => text.includes(`name: ${SHIPPING_PROOF}\n`) && text.search(PROOF_NAMES) >= 0,
   );
   const { value } = readObjects(copies[0] ?? '')[0] ?? {};
   if (at(value, 'kind') !== CONFIG_MAPS.kind) return [];

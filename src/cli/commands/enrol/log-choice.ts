@@ -12,8 +12,8 @@ export interface LogOptions extends ShippingOptions {
 const PATH = ['metadata', 'annotations', ANNOTATION_LOG];
 
 export function requireLogChoice(folder: Folder, { image, log, store }: LogOptions): void {
-  if (store !== undefined) return checkStore(store);
-  if (hasShipping(folder)) return;
+  if (store !== undefined) checkStore(store);
+  if (store !== undefined || hasShipping(folder)) return;
   if (image !== undefined) throw new UsageError('--image needs --store, the address of your log store.');
   if (log === undefined && !hasPolicy(folder))
     throw new UsageError(

@@ -83,11 +83,7 @@ export async function verifyEnforcement(
     if (Number.isFinite(writtenMs)) proof.writtenAt = new Date(writtenMs).toISOString();
     const { connection, kubeconfig } = access ?? (await readKubeconfigSecret(client, observed, env));
     Object.assign(proof, { kubeconfig, server: formatAddress(connection) });
-    if (observed.capiCluster?.hasShippingLabel)
-      proof.shipping = await withWorkloadCluster(connection, inspectShippers).catch((error: unknown) => ({
-        result: 'unknown',
-        problems: [describeError(error)],
-      }));
+    Object.assign(proof, await verifyShipping(observed, connection));
     const { method, live, apiServers } = await inspectApiServers(
       connection,
       `${FIELD_MANAGER}/${VERSION}`,
@@ -145,4 +141,16 @@ function describeError(error: unknown): string {
   if (code === 'Unauthorized') return 'the API server rejects the credentials in the kubeconfig. Renew them.';
   const hint = code === 'Forbidden' ? ' config/verify in the repository has the roles that you need.' : '';
   return `${message.replace(/\.$/, '')}.${hint}`;
+}
+
+async function verifyShipping(
+  { capiCluster }: Observed,
+  connection: ClusterAccess['connection'],
+): Promise<Pick<Verification, 'shipping'>> {
+  if (!capiCluster?.hasShippingLabel) return {};
+  try {
+    return { shipping: await withWorkloadCluster(connection, inspectShippers) };
+  } catch (error) {
+    return { shipping: { result: 'unknown', problems: [describeError(error)] } };
+  }
 }

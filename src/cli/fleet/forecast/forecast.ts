@@ -14,7 +14,7 @@ import type { OptionalInput, Plan, PlanSettings } from '../../../operator/plan/t
 import type { ClusterInFleet } from './fleet-state.ts';
 import type { ObservedCluster } from '../read/read-fleet.ts';
 import { assumeTurn, forecastSchedule, type Schedule } from './schedule.ts';
-import { findLogLoss, type LogLoss } from '../warnings/log-warnings.ts';
+import { findLogLoss, type LogLoss } from '../state/log-loss.ts';
 import { findRejectedWrite } from '../state/reported-condition.ts';
 
 /** The predicted effect of the current or proposed policies on one cluster, as printed by `-o json`. */

@@ -1,6 +1,6 @@
 import { at, getList, getNumber, getShortString, getString, isObject } from '../../../api/json.ts';
 import { ANNOTATION_LOG } from '../../../api/names.ts';
-import { GUARD, MAX_HOLD_SECONDS, SHIPPING, SHIPPING_PROOF } from '../../../api/shipping.ts';
+import { MAX_HOLD_SECONDS, SHIPPING, SHIPPING_PROOF } from '../../../api/shipping.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import { getAnnotation } from './object-meta.ts';
 
@@ -70,7 +70,7 @@ export interface GuardHold {
  * Cluster API names the Pods that a drain waits for only in a message.
  * https://github.com/kubernetes-sigs/cluster-api/blob/v1.14.2/core/reconcilers/machine/drain/drain.go
  */
-const GUARD_POD = new RegExp(`\\b${SHIPPING}/(${GUARD}-[a-z0-9-]{1,40})[^\\n]*deletionTimestamp set`);
+const GUARD_POD = /\baudit-log-shipping\/(audit-log-guard-[a-z0-9-]{1,40})\b.{0,500}deletionTimestamp set/;
 
 /** @param deleting the Machine's condition `Deleting` */
 export function readGuardHold(machine: unknown, deleting: unknown): GuardHold | undefined {

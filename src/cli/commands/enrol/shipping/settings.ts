@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { parseAllDocuments, type Document } from 'yaml';
 import { getList, getString } from '../../../../api/json.ts';
-import { GUARD, SHIPPER, SHIPPING_PROOF } from '../../../../api/shipping.ts';
+import { GUARD, PROOF_NAMES, SHIPPER } from '../../../../api/shipping.ts';
 import { sha256Hex } from '../../../../policy/hash.ts';
 import { UsageError } from '../../../io.ts';
 import { formatEdited } from '../layout.ts';
@@ -41,7 +41,7 @@ export function applySettings(file: string, text: string, { image, logs, store }
 }
 
 export function renameProof(text: string, name: string): string {
-  return text.replaceAll(new RegExp(`${SHIPPING_PROOF}-[0-9a-f]{8}`, 'g'), name);
+  return text.replaceAll(PROOF_NAMES, name);
 }
 
 function listArgs(workload: Document): string[] {
