@@ -15,6 +15,7 @@ import { remoteRows } from './rows/remote.ts';
 import { helmReleaseRows } from './rows/helm-release.ts';
 import { otherWriterRows } from './rows/other-writers.ts';
 import { rejectedWriteRows } from './rows/rejected-writes.ts';
+import { shippingRows } from './rows/shipping.ts';
 import { stoppedRows } from './rows/stopped.ts';
 import { tamperedRows } from './rows/tampered.ts';
 import { waveRows } from './rows/waves.ts';
@@ -30,6 +31,7 @@ export const STATES: readonly StateRow[] = [
   ...waveRows,
   ...controlPlaneRows,
   ...nodeRows,
+  ...shippingRows,
   ...tamperedRows,
   ...ownershipRows,
   ...otherWriterRows,

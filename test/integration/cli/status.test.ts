@@ -7,8 +7,8 @@ import { ControlPlanes } from '../../support/control-planes.ts';
 import { sharedKubeconfig } from '../../support/api.ts';
 import { parseOutput, parseTable, runOn } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
-import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
-import { clusterDeployments, coreEvents } from '../../support/kinds.ts';
+import { DISPOSABLE_LOG, METADATA_RULES, policyManifest, REQUEST_RULES } from '../../support/fleet.ts';
+import { auditPolicies, clusterDeployments, coreEvents } from '../../support/kinds.ts';
 import { createNamespace, createServiceAccount, createKubeconfig } from '../../support/namespace.ts';
 import { hold, waitForRecord } from '../../support/rollout-steps.ts';
 import { Scenario } from '../../support/scenario.ts';
@@ -59,7 +59,7 @@ beforeAll(async () => {
   const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs };
   s = await Scenario.start('status', { clock, settings: { pollIntervalMs: 300 } });
   planes = new ControlPlanes(s.api, s.namespace);
-  await s.fleet.createPolicy('baseline', METADATA_RULES);
+  await s.api.create(auditPolicies(s.namespace), policyManifest('baseline', METADATA_RULES, DISPOSABLE_LOG));
   await Promise.all(
     [...Object.keys(WAVES), 'cleared'].map(async (name) => {
       await createCluster(name, { auditPolicy: 'baseline' });

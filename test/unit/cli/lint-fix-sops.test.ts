@@ -34,6 +34,6 @@ test.each([
 
 test('a policy that the checksum does not cover is fixed', async () => {
   const file = folder.write('uncovered.yaml', stringify(buildConfig(ONLY)));
-  expect((await run(['lint', '--fix', file])).err).toBe('');
+  expect((await run(['lint', '--fix', '--fail-on=error', file])).err).toBe('');
   expect(readFileSync(file, 'utf8')).toContain('- patch');
 });

@@ -29,7 +29,14 @@ test('a finding for a violation of the minimum policy shows the reason, the rule
 
 test('--fix inserts only the missing rule and does not modify a minimum policy file in the same folder', async () => {
   const file = folder.write('repository/team.yaml', TEAM);
-  const { code, out } = await run(['lint', '--fix', '--minimum', MINIMUM, join(folder.path, 'repository')]);
+  const { code, out } = await run([
+    'lint',
+    '--fix',
+    '--fail-on=error',
+    '--minimum',
+    MINIMUM,
+    join(folder.path, 'repository'),
+  ]);
   expect(code).toBe(0);
   expect(out).toContain('minimum.yaml: no findings');
   expect(readFileSync(MINIMUM, 'utf8')).toBe(SHELLS);
@@ -112,7 +119,7 @@ test('--fix does not introduce a credential leak even if the minimum policy requ
 test('--fix still resolves violations of the minimum policy when there are many other findings', async () => {
   const robots = Array.from({ length: 22 }, (_, i) => `- level: None\n  users: [robot-${i}]\n`).join('');
   const stdin = `${HEAD}rules:\n${robots}- level: Metadata\n`;
-  const { code, err } = await run(['lint', '--fix', '--minimum', MINIMUM, '-'], { stdin });
+  const { code, err } = await run(['lint', '--fix', '--fail-on=error', '--minimum', MINIMUM, '-'], { stdin });
   expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining(': 22 fixes') as string });
 });
 

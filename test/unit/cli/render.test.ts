@@ -53,7 +53,7 @@ describe('messages about individual clusters', () => {
     expect({ code, out }).toEqual({ code: 1, out: '' });
     expect(err.split('\n')).toEqual([
       'standard input:4:39: error: rule 1: unknown field "user", did you mean "users"?',
-      ' 4 | spec: {policy: {rules: [{level: None, user: [x]}]}}',
+      ' 4 |                {rules: [{level: None, user: [x]}]}',
       '   |                                       ^',
       'fleet/a: PolicyRefused: ClusterAuditPolicy "typo": invalid. rule 1 (line 4): unknown field "user", did you mean "users"?',
       'fleet/b: PolicyRefused: ClusterAuditPolicy "typo": invalid. rule 1 (line 4): unknown field "user", did you mean "users"?',
