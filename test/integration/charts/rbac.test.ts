@@ -228,7 +228,9 @@ test("none of the operator's requests is forbidden, and every granted permission
   const made = await readRequests();
   expect(made.length).toBeGreaterThan(50);
   // control-plane-consumption.test.ts and states/rollouts.test.ts use the permissions for control planes, their nodes and halts, with the same roles.
-  const elsewhere = /controlplanes|list machines|get statefulsets|patch controllerrevisions/;
+  // The long test `shipping` uses those for the proof of shipping.
+  const elsewhere =
+    /get clusterresourceset|controlplanes|list machines|get statefulsets|patch controllerrevisions/;
   expect(findUnused(permissions, made).filter((right) => !elsewhere.test(right))).toEqual([]);
   expect(
     made.filter(({ code }) => code === 403).map((one) => `${describePermission(one)}: ${one.message}`),

@@ -50,6 +50,11 @@ test.each([
     (line: string, name: string) => `1,${quote(line)},${name}`,
     '"@timestamp",message, cluster',
   ],
+  [
+    "A spreadsheet's CSV",
+    (line: string, name: string) => `1,${quote(line)}, ${name} `,
+    'Time,Msg,K8s Cluster Name',
+  ],
   ["Splunk's CSV", (line: string, name: string) => `${quote(line)},a,${name}`, '_raw,"sourceIPs{}",cluster'],
 ])('%s names the cluster, with any line end', async (_, write, header) => {
   for (const end of ['\n', '\r\n', '\r']) {
