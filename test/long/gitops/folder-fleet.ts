@@ -68,7 +68,10 @@ export class FolderFleet {
 
   /** Runs the command of a page that contains `part`, in the repository. */
   follow(part: string, page = GUIDE, suffix = ''): Promise<string> {
-    const command = readSectionCommands(page).find((each) => each.includes(part));
+    // The simulated nodes cannot ship, so their logs are waived.
+    const command = readSectionCommands(page)
+      .find((each) => each.includes(part))
+      ?.replace(/--store \S+/, '--log disposable');
     assert.ok(command, `${page} has no command with ${part}`);
     console.log(`  $ ${command}`);
     return this.m.run(`cd ${this.repository.dir}; ${command} ${suffix}`);
