@@ -13,6 +13,7 @@ export async function endHistory(play: Simulation): Promise<void> {
   await repairAll(play);
   await recover(play);
   play.invariants.countVictims();
+  await play.invariants.periods.check();
 }
 
 async function comeToRest(play: Simulation): Promise<void> {
@@ -23,8 +24,9 @@ async function comeToRest(play: Simulation): Promise<void> {
   const writtenAt = new Map<string, number>();
   for (const end = model.now + 900; model.now < end && quiet < 40; quiet += 1) {
     if (play.teardowns.length > 0) quiet = 0;
-    const before = model.api.writes.length;
+    const [before, histories] = [model.api.writes.length, model.api.historyWrites.length];
     await play.advanceMinute();
+    if (model.api.historyWrites.length > histories) quiet = 0;
     for (const path of new Set(model.api.writes.slice(before).map((write) => write.path))) {
       // A write that keeps failing is retried with a back-off, and each attempt may update the rollout record.
       const isRetry = [...model.unwritable].some((name) => path.endsWith(`/${name}-audit-policy`));

@@ -53,6 +53,9 @@ export const LIMITATIONS = {
   'A clock that is set back can hide a loss': {
     'the repair of a hosted control plane is confirmed early, because the clock was set back': 1,
   },
+  'The history omits what the operator did not see': {
+    'a period omits a change that was made and undone while the operator could not see it': 10,
+  },
   'What the tests do not check': {
     'an unhealthy cluster breaks': 190,
     'a cluster is invisible, so its report is not checked': 330,

@@ -9,8 +9,9 @@ export class MemoryApi implements Transport {
   readonly pending = new Set<string>();
   /** The number of writes after which the operator is killed. */
   writesLeft = Infinity;
-  /** All of the operator's writes, except for Events. */
+  /** All of the operator's writes, except for Events and histories, which decide nothing. */
   readonly writes: { path: string; body: unknown }[] = [];
+  readonly historyWrites: string[] = [];
   /** Serves the objects of the providers, and returns undefined for any other path. May throw. */
   read: (path: string, labelSelector: string) => JsonObject | undefined = () => undefined;
   /** Mutates an object before it is stored. */
@@ -106,10 +107,9 @@ export class MemoryApi implements Transport {
           ? this.#apply(path, found, body)
           : this.admit(path, mergePatch(found, body)),
       );
-    this.writesLeft -= 1;
-    this.writes.push({ path: full, body });
+    const name = method === 'POST' ? `${path}/${getString(body, 'metadata', 'name') ?? ''}` : path;
+    this.#countWrite(name, full, body);
     if (method === 'POST') {
-      const name = `${path}/${getString(body, 'metadata', 'name') ?? ''}`;
       // Velero skips an object that already exists.
       if (this.pending.delete(name)) this.objects.delete(name);
       if (this.objects.has(name)) throw new KubeError({ code: 'AlreadyExists', message: name });
@@ -144,6 +144,12 @@ export class MemoryApi implements Transport {
     return respond(
       this.put(path, isStatus ? { ...found, status: at(body, 'status') } : this.#apply(path, found, body)),
     );
+  }
+
+  #countWrite(name: string, path: string, body: unknown): void {
+    if (name.includes('/audit-policy-history-')) return void this.historyWrites.push(name);
+    this.writesLeft -= 1;
+    this.writes.push({ path, body });
   }
 
   #detectHotLoop(request: string): void {

@@ -2,6 +2,7 @@ import { readMinimum } from '../../src/analysis/minimum/minimum.ts';
 import { buildCoverage } from '../../src/cli/fleet/audit-coverage/coverage.ts';
 import { renderCoverageReport } from '../../src/cli/fleet/audit-coverage/report.ts';
 import type { Scope } from '../../src/cli/fleet/audit-coverage/scope.ts';
+import { listPeriods } from '../../src/cli/fleet/state/periods.ts';
 import type { RunningCluster } from '../../src/cli/fleet/state/running-policy.ts';
 
 export const SCOPE: Scope = {
@@ -12,12 +13,13 @@ export const SCOPE: Scope = {
   program: 'audit-policy-operator 0.1.0',
 };
 
+const NOW_MS = Date.UTC(2026, 11, 26, 9, 12);
 const BASELINE = { hash: 'b4dfc723', name: 'baseline', policy: { rules: [{ level: 'Request' }] } };
 const QUIET_RULES = [{ level: 'None', resources: [{ resources: ['pods/exec'] }] }, { level: 'Request' }];
 
 export function buildCluster(name: string, parts: Partial<RunningCluster> = {}): RunningCluster {
   const since = '2026-05-01T00:00:00Z';
-  return {
+  return withHistory({
     namespace: 'fleet',
     name,
     evidence: 'confirmed',
@@ -25,6 +27,24 @@ export function buildCluster(name: string, parts: Partial<RunningCluster> = {}):
     note: '',
     revisions: [BASELINE],
     ...parts,
+  });
+}
+
+/** Gives a cluster the history in which its current state began at its `since` time, unless it has periods already. */
+export function withHistory(
+  cluster: Omit<RunningCluster, 'periods'> & Partial<RunningCluster>,
+): RunningCluster {
+  const { evidence, revisions, since } = cluster;
+  const entry = {
+    state: 'done',
+    evidence,
+    hashes: revisions.map(({ hash }) => hash),
+    isStartUnknown: false,
+  } as const;
+  const periods = listPeriods(since === null ? [] : [{ ...entry, sinceMs: Date.parse(since) }], NOW_MS);
+  return {
+    periods: periods.map((period) => ({ period, revisions: period.from ? revisions : [] })),
+    ...cluster,
   };
 }
 
@@ -57,7 +77,11 @@ export function buildLargeFleet(size: number, suffix = ''): RunningCluster[] {
   }));
 }
 
-export function renderCoverage(minimum: string, clusters: readonly RunningCluster[]): string {
-  const coverage = buildCoverage([readMinimum(minimum).minimum!], clusters, Date.UTC(2026, 11, 26, 9, 12));
+export function renderCoverage(
+  minimum: string,
+  clusters: readonly RunningCluster[],
+  sinceMs?: number,
+): string {
+  const coverage = buildCoverage([readMinimum(minimum).minimum!], clusters, NOW_MS, sinceMs);
   return renderCoverageReport(coverage, SCOPE);
 }

@@ -30,7 +30,7 @@ export function mapPlannedKinds<R>(cache: ClusterStore, visit: KindVisitor<R>): 
     visit([kinds.HELM_RELEASES], cache.helmReleases, readHelmRelease),
     visit(kinds.CAPI_CLUSTER_VERSIONS, cache.clusters, readCapiCluster),
     visit([kinds.CONFIG_MAPS], cache.configMaps, readPolicyConfigMap, managedSelector),
-    visit([kinds.CONTROLLER_REVISIONS], cache.revisions, readStoredRevision, managedSelector),
+    visit([kinds.CONTROLLER_REVISIONS], cache.revisions, readStoredRevision, managedSelector, true),
   ];
 }
 

@@ -14,6 +14,7 @@ import { formatCoverage } from '../../fleet/audit-coverage/terminal.ts';
 import type { ClusterState } from '../../fleet/state/cluster-state.ts';
 import { DEFAULT_OPERATOR_NAMESPACE } from '../../fleet/read/operator.ts';
 import type { Fleet } from '../../fleet/read/read-fleet.ts';
+import { listPeriods } from '../../fleet/state/periods.ts';
 import { readRunningPolicies, type RunningCluster } from '../../fleet/state/running-policy.ts';
 import { listMissingNames, type Selection } from '../../fleet/state/selection.ts';
 import type { Session } from '../../fleet/read/session.ts';
@@ -29,6 +30,8 @@ export interface MinimumOptions extends ShowOptions {
   minimum?: string | true;
   operatorNamespace?: string;
   report?: string;
+  /** In epoch milliseconds. */
+  since?: number;
 }
 
 /** Prints the compliance report and returns whether the clusters meet the minimum audit policy. */
@@ -40,10 +43,9 @@ type MinimumPrinter = (
 
 /** Reads the `--minimum` file early, so that errors are reported before the fleet is read. Returns undefined if the flag is unset. */
 export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<MinimumPrinter | undefined> {
-  const { minimum: path, output, report } = options;
-  if (path === undefined && report !== undefined) throw new UsageError('--report needs --minimum.');
+  const { minimum: path, output, report, since } = options;
+  validateOptions(options);
   if (path === undefined) return undefined;
-  if (output === 'name' || output === 'wide') throw new UsageError(`--minimum has no -o ${output}.`);
   if (report !== undefined) await checkReportPath(report, path === true ? [] : [path]);
   const namespace = options.operatorNamespace ?? DEFAULT_OPERATOR_NAMESPACE;
   const source = path === true ? `ConfigMap ${namespace}/${MINIMUM_CONFIG_MAP}` : path;
@@ -54,7 +56,7 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<M
       ...(await readRunningPolicies(fleet, states)),
       ...listUnmanaged(fleet, states, selection),
     ];
-    const coverage = buildCoverage(minimums, running, fleet.session.clock.now());
+    const coverage = buildCoverage(minimums, running, fleet.session.clock.now(), since);
     const summary = summarizeCompliance(coverage.results, running.length);
     const scope: Scope = {
       server: fleet.session.address,
@@ -63,9 +65,16 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<M
       canListClusters: !fleet.areClustersHidden,
       program: `audit-policy-operator ${VERSION}`,
     };
+    const rows = new Map(coverage.rows.map((row) => [row.name, row]));
     const clusters = running.map(({ revisions, ...cluster }) => ({
       ...cluster,
       revisions: revisions.map(({ name, hash }) => ({ policy: name, hash })),
+      periods:
+        since === undefined
+          ? undefined
+          : rows
+              .get(`${cluster.namespace}/${cluster.name}`)
+              ?.periods.map(({ period, result = null }) => ({ ...period, result })),
     }));
     const result = { summary, demands: coverage.results, clusters };
     io.out(
@@ -82,6 +91,14 @@ export async function prepareMinimum(options: MinimumOptions, io: Io): Promise<M
     // As with plain `status`, exit with 0 if Flux has applied the policy but the state of the nodes cannot be checked.
     return summary.result === 'kept' || summary.result === 'unconfirmed';
   };
+}
+
+function validateOptions({ minimum, output, report, since }: MinimumOptions): void {
+  if (minimum === undefined && report !== undefined) throw new UsageError('--report needs --minimum.');
+  if (minimum === undefined && since !== undefined) throw new UsageError('--since needs --minimum.');
+  if (minimum !== undefined && (output === 'name' || output === 'wide'))
+    throw new UsageError(`--minimum has no -o ${output}.`);
+  if ((since ?? 0) > Date.now()) throw new UsageError('--since is in the future. Give an earlier time.');
 }
 
 /** @throws UsageError if the minimum policy is empty or has a requirement that every policy would meet */
@@ -111,7 +128,7 @@ async function fetchMinimums({ client }: Session, namespace: string): Promise<Mi
 
 /** Returns the Cluster API Clusters that have neither a ClusterDeployment nor a target, and any requested clusters that were not found. */
 function listUnmanaged(
-  { cache }: Fleet,
+  { cache, session }: Fleet,
   states: readonly ClusterState[],
   { namespace = '*', selector, names }: Selection,
 ): RunningCluster[] {
@@ -119,6 +136,7 @@ function listUnmanaged(
   const others = isUnfiltered
     ? listUnenrolled(cache).flatMap(({ cluster, target }) => (target ? [] : cluster))
     : [];
+  const periods = listPeriods([], session.clock.now()).map((period) => ({ period, revisions: [] }));
   return [
     ...others.map((one) => ({
       namespace: one.namespace,
@@ -126,5 +144,5 @@ function listUnmanaged(
       note: 'it has no ClusterDeployment',
     })),
     ...listMissingNames(names, states).map((name) => ({ namespace, name, note: 'it was not found' })),
-  ].map((cluster) => ({ ...cluster, evidence: 'unknown', since: null, revisions: [] }));
+  ].map((cluster) => ({ ...cluster, evidence: 'unknown', since: null, revisions: [], periods }));
 }

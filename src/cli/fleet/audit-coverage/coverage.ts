@@ -2,10 +2,13 @@ import type { Minimum } from '../../../analysis/minimum/minimum.ts';
 import { capitalize, count, formatNumber, formatTime } from '../../../text/format.ts';
 import {
   evaluateRequirements,
+  selectPeriods,
+  findWorst,
   type Finding,
   type RequirementResult,
   type ComplianceResult,
 } from '../state/compliance.ts';
+import type { Period } from '../state/periods.ts';
 import type { RunningCluster } from '../state/running-policy.ts';
 
 /** The verdicts shown to users, ordered from worst to best. */
@@ -49,12 +52,16 @@ export interface ClusterRow {
   note: string;
   /** The most severe reason why the cluster does not pass. Undefined if it passes. */
   reason: Reason | undefined;
+  /** The periods since `sinceMs`, newest first. A period without a cluster has no result. */
+  periods: { period: Period; result?: ComplianceResult; verdict?: Verdict }[];
 }
 
 /** The result of `status --minimum`, used by both the terminal output and the HTML report. Failures come first in every list. */
 export interface Coverage {
   title: string;
   atMs: number;
+  /** Set if the verdicts cover all the time since then. */
+  sinceMs?: number | undefined;
   minimums: readonly Minimum[];
   /** The result for each requirement, as printed by `-o json`. */
   results: RequirementResult[];
@@ -67,9 +74,16 @@ export function buildCoverage(
   minimums: readonly Minimum[],
   clusters: readonly RunningCluster[],
   atMs: number,
+  sinceMs?: number,
 ): Coverage {
+  const periodResults = new Map<Period, ComplianceResult>();
+  const onPeriod = (period: Period, findings: readonly Finding[]) =>
+    periodResults.set(
+      period,
+      findWorst([periodResults.get(period), ...findings.map(({ result }) => result)]),
+    );
   const evaluated = minimums.flatMap((minimum) =>
-    evaluateRequirements(minimum, clusters).map((result) => ({ result, minimum })),
+    evaluateRequirements(minimum, clusters, { onPeriod, sinceMs }).map((result) => ({ result, minimum })),
   );
   const results = evaluated.map(({ result }) => result);
   const requirements = evaluated.map(({ result, minimum }, index) => ({
@@ -95,14 +109,34 @@ export function buildCoverage(
         since: cluster.since,
         note: findings.some((finding) => finding?.message === cluster.note) ? '' : note,
         reason,
+        periods: selectPeriods(cluster, sinceMs).map(({ period }) => {
+          const result = periodResults.get(period) ?? 'unknown';
+          return period.state === 'deleted'
+            ? { period }
+            : { period, result, verdict: VERDICT_BY_RESULT[result] };
+        }),
       };
     })
     .sort(compareVerdicts);
+  return {
+    title: formatTitle(rows, atMs, sinceMs),
+    atMs,
+    sinceMs,
+    minimums,
+    results,
+    requirements,
+    rows,
+    reasons,
+  };
+}
+
+function formatTitle(rows: readonly ClusterRow[], atMs: number, sinceMs: number | undefined): string {
   const passing = rows.filter(({ verdict }) => verdict === 'Pass').length;
-  const share = `${formatNumber(passing)} of ${count(rows.length, 'cluster')} ${passing === 1 || rows.length === 1 ? 'meets' : 'meet'}`;
+  const share = `${formatNumber(passing)} of ${count(rows.length, 'cluster')}`;
   const [day] = formatTime(atMs).split(' ');
-  const title = `Audit coverage, ${day}: ${share} the minimum`;
-  return { title, atMs, minimums, results, requirements, rows, reasons };
+  if (sinceMs !== undefined)
+    return `Audit coverage, ${day}: ${share} met the minimum at all times since ${formatTime(sinceMs)}`;
+  return `Audit coverage, ${day}: ${share} ${passing === 1 || rows.length === 1 ? 'meets' : 'meet'} the minimum`;
 }
 
 function compareVerdicts(a: { verdict: Verdict }, b: { verdict: Verdict }): number {
@@ -151,10 +185,6 @@ function describePolicy({ evidence, revisions }: RunningCluster): string {
 
 function formatRevision({ hash, policy }: NonNullable<Finding['cause']>): string {
   return policy === null ? `revision ${hash}` : `policy ${policy} (${hash})`;
-}
-
-export function formatSince(since: string | null): string {
-  return since === null ? 'unknown' : formatTime(Date.parse(since));
 }
 
 /** Counts how often each verdict occurs, in the order of `VERDICTS`. */

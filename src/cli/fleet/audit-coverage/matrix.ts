@@ -1,6 +1,7 @@
 import { html, type Html, type HtmlValue } from '../../../logs/report/html.ts';
 import { capitalize, count } from '../../../text/format.ts';
-import { type ClusterRow, type Coverage, formatSince, type Requirement, type Verdict } from './coverage.ts';
+import { formatSince } from '../state/periods.ts';
+import type { ClusterRow, Coverage, Requirement, Verdict } from './coverage.ts';
 
 /** At most this many requirements fit across an A4 page. With more, each row wraps onto several lines, as it does on a phone. */
 const MAX_COLUMNS = 8;

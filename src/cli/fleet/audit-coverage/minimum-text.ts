@@ -3,7 +3,8 @@ import type { Minimum } from '../../../analysis/minimum/minimum.ts';
 import { escapeLines, html, type Html } from '../../../logs/report/html.ts';
 import { count, formatNumber } from '../../../text/format.ts';
 import { createDocument, stringifyYaml } from '../../output/yaml.ts';
-import { type Coverage, formatSince, type Requirement } from './coverage.ts';
+import { formatSince } from '../state/periods.ts';
+import { type Coverage, type Requirement } from './coverage.ts';
 import { renderDates } from './matrix.ts';
 
 /** Renders every rule of the minimum policy in order. Exemptions are included, because they narrow the requirements after them. */
@@ -29,7 +30,7 @@ export function renderMinimumText(minimum: Minimum, { requirements, rows }: Cove
 
 function describePassRate({ kept, since }: Requirement, clusters: number): string {
   const share = `${formatNumber(kept)} of ${count(clusters, 'cluster')} ${kept === 1 || clusters === 1 ? 'passes' : 'pass'}`;
-  return since === null ? share : `${share}, on the current policy since ${formatSince(since)}`;
+  return since === null ? share : `${share} since ${formatSince(since)}`;
 }
 
 function renderYaml(value: object): Html {

@@ -4,6 +4,7 @@ import { count, formatTime } from '../../../text/format.ts';
 import { countVerdicts, type Coverage, type Reason } from './coverage.ts';
 import { renderBadge, renderDates, renderMatrix, VERDICT_CLASSES } from './matrix.ts';
 import { renderMinimumText } from './minimum-text.ts';
+import { renderPeriods } from './periods.ts';
 import { describeScope, type Scope } from './scope.ts';
 import { COVERAGE_STYLE } from './style.ts';
 
@@ -14,10 +15,6 @@ const LIMITATIONS = [
   [
     'That logs are kept.',
     'It shows what the policies record, not that events are stored, protected or reviewed.',
-  ],
-  [
-    'What happened earlier.',
-    'It shows one moment. A “since” time is when all nodes were confirmed to run the policy. It does not reflect manual changes to a control plane, and is missing where it is unknown.',
   ],
   [
     'What is on the nodes.',
@@ -33,12 +30,24 @@ const LIMITATIONS = [
   ],
 ] as const;
 
+const MOMENT_LIMITATION = [
+  'What happened earlier.',
+  'It shows one moment. A “since” time is when all nodes were confirmed to run the policy. It does not reflect manual changes to a control plane, and is missing where it is unknown.',
+] as const;
+
+const PERIOD_LIMITATION = [
+  'What the operator did not see.',
+  'The periods are the operator’s own records, which an administrator can edit. They omit a change that was made and undone while the operator was down, and clusters that have been retired.',
+] as const;
+
 /** Renders the auditor's report as a single HTML file without scripts. Lists are never truncated, because the report is evidence. */
 export function renderCoverageReport(coverage: Coverage, scope: Scope): string {
-  const { title, rows, reasons, minimums } = coverage;
+  const { title, rows, reasons, minimums, sinceMs } = coverage;
+  const limitations = [sinceMs === undefined ? MOMENT_LIMITATION : PERIOD_LIMITATION, ...LIMITATIONS];
   const counts = countVerdicts(rows.map(({ verdict }) => verdict));
   const sections = [
     reasons.length > 0 && (['reasons', 'Reasons', reasons.map(renderReason)] as const),
+    sinceMs !== undefined && (['periods', 'Periods', rows.map(renderPeriods)] as const),
     [
       'minimum',
       'The minimum',
@@ -52,7 +61,7 @@ export function renderCoverageReport(coverage: Coverage, scope: Scope): string {
       'limits',
       'What this report cannot prove',
       html`<ul>
-        ${LIMITATIONS.map(([claim, text]) => html`<li><b>${claim}</b> ${text}</li>`)}
+        ${limitations.map(([claim, text]) => html`<li><b>${claim}</b> ${text}</li>`)}
       </ul>`,
     ] as const,
   ].filter((section) => section !== false);
@@ -70,6 +79,7 @@ export function renderCoverageReport(coverage: Coverage, scope: Scope): string {
         <b>Pass:</b> the policy on all control-plane nodes meets the requirement. <b>Fail:</b> the policy
         records too little, or there is no policy or no log. <b>Not verified:</b> the evidence is incomplete,
         and the cluster does not count as meeting the minimum.
+        ${sinceMs !== undefined && 'Each result is the worst of the whole period.'}
       </p>
       ${sections.map(
         ([id, heading, content]) =>

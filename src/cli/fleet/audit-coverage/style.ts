@@ -218,6 +218,17 @@ export const COVERAGE_STYLE = css`
     margin-top: 0.75rem;
   }
 
+  .periods {
+    table-layout: fixed;
+    margin-bottom: 1.5rem;
+  }
+  .periods tr > * {
+    padding: 0.25rem 0.5rem 0.25rem 0;
+    font-size: 0.8125rem;
+    text-align: left;
+    overflow-wrap: anywhere;
+  }
+
   :is(.reason, .entry) {
     padding: 0.75rem 0 0.5rem;
     border-top: 1px solid var(--line);
@@ -303,6 +314,10 @@ export const COVERAGE_STYLE = css`
     }
     .reason summary {
       padding-left: 1.5rem;
+    }
+    table.periods thead {
+      position: static;
+      clip-path: none;
     }
     #matrix.columns tr:not(:has(> :nth-child(6))) {
       grid-template-columns: repeat(3, 1fr);

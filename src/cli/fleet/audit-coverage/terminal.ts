@@ -2,7 +2,9 @@ import { capitalize, formatList } from '../../../text/format.ts';
 import { COLUMN_GAP, Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 import { wrap } from '../../output/wrap.ts';
-import { countVerdicts, type Coverage, formatSince, type Reason, VERDICTS } from './coverage.ts';
+import { formatSince } from '../state/periods.ts';
+import { formatPeriods } from './periods.ts';
+import { countVerdicts, type Coverage, type Reason, VERDICTS } from './coverage.ts';
 import { describeScope, type Scope } from './scope.ts';
 
 /** A terminal is too narrow for the matrix, so this shows the counts for each requirement and then the clusters grouped by reason. */
@@ -14,6 +16,7 @@ export function formatCoverage(coverage: Coverage, scope: Scope): string {
     formatRequirements(coverage),
     ...reasons.map(formatReason),
     ...formatPassingClusters(coverage),
+    ...(coverage.sinceMs === undefined || rows.length === 0 ? [] : [formatPeriods(rows)]),
   ].join('\n');
 }
 

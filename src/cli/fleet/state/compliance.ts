@@ -5,6 +5,8 @@ import {
   type MinimumResult,
 } from '../../../analysis/minimum/search.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
+import type { Evidence } from '../../../operator/plan/objects/history.ts';
+import type { Period } from './periods.ts';
 import type { RunningCluster } from './running-policy.ts';
 
 /** Ordered from worst to best. */
@@ -29,24 +31,54 @@ export interface RequirementResult {
   result: ComplianceResult;
   /** The number of clusters that are known to meet the requirement. */
   kept: number;
-  /** The time (RFC 3339) since which all compliant clusters have run their current policy. Null if any cluster's time is unknown. */
+  /** The time (RFC 3339) since which all compliant clusters have met the requirement. Null if any cluster's time is unknown. */
   since: string | null;
   findings: Finding[];
+}
+
+export interface Evaluation {
+  /** If set, a cluster must have met the minimum at all times since then, in epoch milliseconds. */
+  sinceMs?: number | undefined;
+  search?: typeof checkMinimum;
+  /** Receives the findings for each period since `sinceMs`, once for each requirement. */
+  onPeriod?: (period: Period, findings: readonly Finding[]) => void;
 }
 
 export function evaluateRequirements(
   minimum: Minimum,
   clusters: readonly RunningCluster[],
-  search: typeof checkMinimum = checkMinimum,
+  { onPeriod, search = checkMinimum, sinceMs }: Evaluation = {},
 ): RequirementResult[] {
-  const policies = new Set(
-    clusters.flatMap(({ revisions }) => revisions.flatMap(({ policy }) => policy ?? [])),
-  );
-  const searched = new Map([...policies].map((policy) => [policy, search(minimum, policy)]));
+  const results = new Map<AuditPolicy, MinimumResult>();
+  const check = (policy: AuditPolicy) => {
+    const result = results.get(policy) ?? search(minimum, policy);
+    results.set(policy, result);
+    return result;
+  };
   return (minimum.policy.rules ?? []).flatMap(({ level }, index) => {
     if (level === 'None') return [];
-    const all = clusters.map((cluster) => ({ cluster, findings: listFindings(cluster, index, searched) }));
-    const times = all.filter(({ findings }) => findings.length === 0).map(({ cluster }) => cluster.since);
+    const all = clusters.map((cluster) => {
+      const judge = ({ period, revisions }: RunningCluster['periods'][number]) =>
+        period.state === 'deleted'
+          ? []
+          : listFindings(
+              { ...cluster, evidence: period.evidence, note: describePast(period), revisions },
+              index,
+              check,
+            );
+      const current = listFindings(cluster, index, check);
+      const past = selectPeriods(cluster, sinceMs).flatMap((each, age) => {
+        const found = judge(each);
+        // The objects can show a problem that the operator has not recorded.
+        onPeriod?.(each.period, age === 0 ? [...current, ...found] : found);
+        return found.filter(({ result }) => age > 0 || current.every((now) => now.result !== result));
+      });
+      const passed = cluster.periods.findIndex((each) => judge(each).length > 0);
+      return { findings: [...current, ...past], since: cluster.periods[passed]?.period.endedBy, passed };
+    });
+    const times = all
+      .filter(({ findings }) => findings.length === 0)
+      .map(({ passed, since }) => (passed > 0 && since) || null);
     const findings = mergeFindings(all.flatMap((each) => each.findings));
     return {
       rule: index + 1,
@@ -60,15 +92,32 @@ export function evaluateRequirements(
   });
 }
 
+/** Returns the periods that may have lasted beyond `sinceMs`, newest first. */
+export function selectPeriods({ periods }: RunningCluster, sinceMs = Infinity): RunningCluster['periods'] {
+  return periods.filter(({ period }) => Date.parse(period.endedBy) > sinceMs);
+}
+
+const PAST_NOTES: Readonly<Record<Evidence, string>> = {
+  confirmed: 'it ran during part of the period',
+  unconfirmed: 'for part of the period, the policy on its nodes could not be seen',
+  unknown: 'for part of the period, the policy on its nodes is not known',
+  none: 'that was so for part of the period',
+  noLog: 'for part of the period, its API servers had neither a log file nor an audit webhook',
+};
+
+function describePast({ evidence, state }: Period): string {
+  return state === 'notRecorded' ? 'the time before its first record is not known' : PAST_NOTES[evidence];
+}
+
 function listFindings(
   { namespace, name, evidence, note, revisions }: RunningCluster,
   requirement: number,
-  searched: ReadonlyMap<AuditPolicy, MinimumResult>,
+  check: (policy: AuditPolicy) => MinimumResult,
 ): Finding[] {
   const finding = (result: Finding['result'], message: string, cause: Finding['cause'] = null) => [
     { result, clusters: [`${namespace}/${name}`], message, cause },
   ];
-  const results = revisions.map((each) => ({ ...each, found: each.policy && searched.get(each.policy) }));
+  const results = revisions.map((each) => ({ ...each, found: each.policy && check(each.policy) }));
   const broken = results.flatMap(({ hash, name: policy, found }) => {
     const shortfall = found?.shortfalls.find((each) => each.requirement === requirement);
     if (shortfall === undefined) return [];
@@ -96,6 +145,10 @@ function mergeFindings(findings: readonly Finding[]): Finding[] {
       first ? { ...first, clusters: [...new Set([first, ...rest].flatMap((each) => each.clusters))] } : [],
     )
     .sort((a, b) => RESULTS.indexOf(a.result) - RESULTS.indexOf(b.result));
+}
+
+export function findWorst(results: readonly (ComplianceResult | undefined)[]): ComplianceResult {
+  return RESULTS.find((result) => results.includes(result)) ?? 'kept';
 }
 
 export type ComplianceSummary = { result: ComplianceResult; clusters: number } & Record<

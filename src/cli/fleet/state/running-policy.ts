@@ -1,9 +1,11 @@
 import { getString } from '../../../api/json.ts';
 import { CONFIG_MAPS, CONTROLLER_REVISIONS, type Resource } from '../../../api/kinds.ts';
-import { POLICY_KEY } from '../../../api/names.ts';
+import { POLICY_KEY, revisionName } from '../../../api/names.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { isFinished, NO_POLICY, type RolloutEntry } from '../../../operator/plan/objects/changes.ts';
 import { checkPolicyMounted, deriveControlPlaneState } from '../../../operator/plan/facts/control-plane.ts';
+import type { Evidence } from '../../../operator/plan/objects/history.ts';
+import { listPeriods, readPeriods, type Period } from './periods.ts';
 import { getStateTerms, getTargetState, type ClusterState } from './cluster-state.ts';
 import { CONTROL_PLANE_UNREADABLE } from './reported-condition.ts';
 import { formatState } from './state-names.ts';
@@ -15,14 +17,8 @@ import type { Fleet } from '../read/read-fleet.ts';
 
 /** The policy that a cluster's API servers are running, which may differ from the policy that the cluster references. */
 export interface RunningPolicy {
-  /**
-   * - `confirmed`: every node runs one of `hashes`
-   * - `unconfirmed`: Flux has applied the values, but the nodes cannot be observed
-   * - `unknown`: a node may run a different policy or no policy, or the API server is down
-   * - `none`: no policy was delivered to the cluster
-   * - `noLog`: the API servers read a policy but have no audit backend
-   */
-  evidence: 'confirmed' | 'unconfirmed' | 'unknown' | 'none' | 'noLog';
+  /** `unknown` also stands for an API server that is down. */
+  evidence: Evidence;
   /** Sorted newest first. There is more than one hash during a rollout. */
   hashes: string[];
   /** The time (RFC 3339) at which the operator confirmed that all nodes were running the newest revision. */
@@ -134,9 +130,11 @@ export interface RunningCluster extends Omit<RunningPolicy, 'hashes'> {
   namespace: string;
   name: string;
   revisions: readonly Revision[];
+  /** The cluster's past, newest first. */
+  periods: readonly { period: Period; revisions: readonly Revision[] }[];
 }
 
-/** Loads the revisions that each cluster is running. The content comes from a matching policy, the ConfigMap or a stored revision. */
+/** Loads the revisions that each cluster is running, or has run. The content comes from a matching policy, the ConfigMap or a stored revision. */
 export async function readRunningPolicies(
   fleet: Fleet,
   states: readonly ClusterState[],
@@ -176,17 +174,22 @@ export async function readRunningPolicies(
       readNodeStatus(observed),
       configMap?.changes[0],
     );
-    const revisions: Revision[] = [];
-    for (const hash of hashes) {
-      const isNewest = hash === state.configMap?.hash;
-      const copy = cache.revisions
-        .byIndex('namespace', namespace)
-        .find(({ sha256 }) => sha256.startsWith(hash));
-      const policy = await (isNewest ? read(CONFIG_MAPS, configMap) : read(CONTROLLER_REVISIONS, copy));
-      const origin = hash === state.policy?.hash ? state.policy.name : isNewest ? configMap?.policy : null;
-      revisions.push({ hash, name: origin ?? null, policy });
-    }
-    clusters.push({ namespace, name, ...running, revisions });
+    const load = async (all: readonly string[]) => {
+      const revisions: Revision[] = [];
+      for (const hash of all.filter((each) => each !== NO_POLICY)) {
+        const isNewest = hash === state.configMap?.hash;
+        const sha256 = cache.listStoredRevisions(namespace).find((stored) => stored.startsWith(hash));
+        const copy = cache.revisions.get(`${namespace}/${revisionName(sha256 ?? '')}`);
+        const policy = await (isNewest ? read(CONFIG_MAPS, configMap) : read(CONTROLLER_REVISIONS, copy));
+        const origin = hash === state.policy?.hash ? state.policy.name : isNewest ? configMap?.policy : null;
+        revisions.push({ hash, name: origin ?? null, policy });
+      }
+      return revisions;
+    };
+    const periods = [];
+    for (const period of observed ? readPeriods(cache, observed) : listPeriods([], session.clock.now()))
+      periods.push({ period, revisions: await load(period.hashes) });
+    clusters.push({ namespace, name, ...running, revisions: await load(hashes), periods });
   }
   return clusters;
 }

@@ -3,6 +3,7 @@ import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { buildUnenrolledState, evaluateClusterState, type ClusterState } from './cluster-state.ts';
 import { describeExternalHalt } from './halts.ts';
+import { readPeriods } from './periods.ts';
 import { joinSentences } from '../../../text/format.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
 import type { PlanSettings } from '../../../operator/plan/types.ts';
@@ -31,7 +32,10 @@ export async function selectClusters(
   const found = cache.deployments.list().filter(isSelected(selection, keys)).sort(compareByKey);
   const observed = await fleet.observe(found.map(({ key }) => key));
   return observed
-    .map((observation) => evaluateClusterState(observation, settings, cache.isReferencePruned))
+    .map((observation) => ({
+      ...evaluateClusterState(observation, settings, cache.isReferencePruned),
+      ...(selection.names.length > 0 && { history: readPeriods(cache, observation) }),
+    }))
     .map((state) => withWrittenConfigMap(fleet, state))
     .map((state) => {
       const hash = state.policy?.hash;

@@ -13,6 +13,7 @@ export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, unt
     cache.revisions.byIndex('annotatedWithHash', hash).forEach(add);
   cache.revisions.follow(({ before, after }) => {
     if (after !== undefined && (before === undefined || isAnnotated(before))) add(after);
+    if (after === undefined && before?.history) add(before);
     if (before?.halt !== undefined && after?.halt === undefined) addAnnotated(before.sha256.slice(0, 8));
   }, until);
   cache.policies.follow(({ before, after }) => {
@@ -27,11 +28,10 @@ export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, unt
   }, until);
   cache.targets.follow(({ before, after }) => {
     if (before?.policyRef === undefined) return;
-    // Without Cluster API, only the HelmRelease shows that a rollout has finished.
-    if (before.policyRef.hash !== after?.policyRef?.hash || (after?.settled && !before.settled)) add(before);
+    if (before.policyRef.hash !== after?.policyRef?.hash) add(before);
   }, until);
 }
 
-function fingerprintUsage({ annotatedSha256, changes, sha256, verified }: PolicyConfigMap): string {
-  return [annotatedSha256, sha256, verified, changes[0]?.phase].join();
+function fingerprintUsage({ annotatedSha256, sha256 }: PolicyConfigMap): string {
+  return [annotatedSha256, sha256].join();
 }

@@ -3,7 +3,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { StoredRevision } from '../../plan/objects/revision.ts';
 import type { ClusterStore } from '../cluster-store.ts';
-import { hasActiveAnnotation, listReferencedDigests, listRevertTargets } from './in-use.ts';
+import { hasActiveAnnotation, listPastHashes, listReferencedDigests } from './in-use.ts';
 
 /** Deletes a namespace's oldest unused revisions until the history limit is met. */
 export async function deleteOldRevisions(
@@ -15,10 +15,7 @@ export async function deleteOldRevisions(
     .byIndex('namespace', namespace)
     .filter((revision) => !hasActiveAnnotation(cache, revision));
   if (candidates.length <= limit) return;
-  const referenced = listReferencedDigests(cache, namespace);
-  // Return early if possible. Reading every cluster's rollout state is expensive, and most passes do not delete anything.
-  if (selectRevisionsToDelete(candidates, referenced, limit).length === 0) return;
-  const inUse = [...referenced, ...listRevertTargets(cache, namespace)];
+  const inUse = [...listReferencedDigests(cache, namespace), ...listPastHashes(cache, namespace)];
   for (const { name, uid, resourceVersion } of selectRevisionsToDelete(candidates, inUse, limit)) {
     try {
       await client.delete(CONTROLLER_REVISIONS, { namespace, name }, { uid, resourceVersion, signal });
@@ -37,9 +34,8 @@ export function selectRevisionsToDelete(
   inUse: readonly string[],
   limit: number,
 ): StoredRevision[] {
-  // Ignore prefixes shorter than a short hash. Someone else could have set them, and they would match many revisions.
-  const digests = inUse.filter(({ length }) => length >= 8);
-  const isUsed = (sha256: string) => digests.some((digest) => sha256.startsWith(digest));
+  const digests = new Set(inUse);
+  const isUsed = (sha256: string) => digests.has(sha256) || digests.has(sha256.slice(0, 8));
   return revisions
     .filter(({ sha256 }) => sha256 !== '' && !isUsed(sha256))
     .sort((a, b) => b.createdMs - a.createdMs || a.name.localeCompare(b.name))

@@ -11,7 +11,7 @@ import { getAnnotation } from './object-meta.ts';
  *   its audit backend.
  * - `stuck`: the deadline has passed, but the revision is not known to have broken any node.
  */
-const PHASES = ['rolling', 'done', 'applied', 'failed', 'notConsumed', 'stuck'] as const;
+export const PHASES = ['rolling', 'done', 'applied', 'failed', 'notConsumed', 'stuck'] as const;
 export type Phase = (typeof PHASES)[number];
 
 /** One entry in the rollout history that is stored on a cluster's ConfigMap. */
@@ -51,7 +51,7 @@ export function formatRolloutEntries(changes: readonly RolloutEntry[]): string {
     .join(' ');
 }
 
-function formatTimestamp(ms: number): string {
+export function formatTimestamp(ms: number): string {
   return new Date(ms).toISOString().replace(/\.\d+/, '');
 }
 

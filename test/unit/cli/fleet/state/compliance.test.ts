@@ -1,3 +1,4 @@
+import { withHistory } from '../../../../support/coverage.ts';
 import { checkMinimum } from '../../../../../src/analysis/minimum/search.ts';
 import { evaluateClusterState, type ClusterState } from '../../../../../src/cli/fleet/state/cluster-state.ts';
 import { buildCoverage } from '../../../../../src/cli/fleet/audit-coverage/coverage.ts';
@@ -126,13 +127,14 @@ describe('minimum requirements', () => {
     name: null,
     policy: { rules: [{ level: 'None' as const, resources: secrets }] },
   };
-  const cluster = (name: string, parts: Partial<RunningCluster> = {}): RunningCluster => ({
-    ...{ namespace: 'ns', name, evidence: 'confirmed', since: MAY, note: '', revisions: [good] },
-    ...parts,
-  });
+  const cluster = (name: string, parts: Partial<RunningCluster> = {}): RunningCluster =>
+    withHistory({
+      ...{ namespace: 'ns', name, evidence: 'confirmed', since: MAY, note: '', revisions: [good] },
+      ...parts,
+    });
   const cover = (...clusters: RunningCluster[]) => buildCoverage([minimum], clusters, Date.parse(JUNE));
 
-  test('the compliance report does not list exemptions as requirements, and shows each requirement as met since the latest rollout', () => {
+  test('the compliance report does not list exemptions as requirements, and shows each requirement as met since the last cluster passed', () => {
     expect(evaluateRequirements(minimum, [cluster('a', { since: JUNE }), cluster('b')])).toEqual([
       { rule: 2, reason: 'secrets', isWarning: false, result: 'kept', kept: 2, since: JUNE, findings: [] },
     ]);
@@ -153,11 +155,9 @@ describe('minimum requirements', () => {
 
   test('if the search is incomplete, no requirement is reported as met, but the violations found so far are still reported', () => {
     const undecided: typeof checkMinimum = (...args) => ({ ...checkMinimum(...args), isUndecided: true });
-    const requirements = evaluateRequirements(
-      minimum,
-      [cluster('a'), cluster('b', { revisions: [bad] })],
-      undecided,
-    );
+    const requirements = evaluateRequirements(minimum, [cluster('a'), cluster('b', { revisions: [bad] })], {
+      search: undecided,
+    });
     expect(summarizeCompliance(requirements, 2)).toMatchObject({
       result: 'broken',
       kept: 0,

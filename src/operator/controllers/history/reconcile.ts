@@ -1,0 +1,64 @@
+import { CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
+import { historyName, isObjectName, revisionName } from '../../../api/names.ts';
+import type { KubeClient } from '../../../framework/kube/client.ts';
+import { isKubeError } from '../../../framework/kube/errors.ts';
+import type { Clock } from '../../../framework/runtime/clock.ts';
+import { isObserver } from '../../plan/facts/deployed-state.ts';
+import { extendHistory } from '../../plan/facts/history.ts';
+import { parseHistory } from '../../plan/objects/history.ts';
+import { readStoredRevision } from '../../plan/objects/revision.ts';
+import type { Observed, PlanSettings } from '../../plan/types.ts';
+import { buildHistory } from '../../plan/writes/history.ts';
+import { buildRevision } from '../../plan/writes/manifests.ts';
+import type { ClusterStore } from '../cluster-store.ts';
+import { observe } from '../cluster/observe.ts';
+
+interface Options {
+  client: KubeClient;
+  cache: ClusterStore;
+  clock: Clock;
+  settings: PlanSettings;
+  /** When this process became the leader, in epoch milliseconds. */
+  startedMs: number;
+}
+
+/** Brings a cluster's history up to date. No rollout waits for this write, and the planner never reads its result. */
+export async function recordHistory(options: Options, key: string, signal: AbortSignal): Promise<void> {
+  const { cache, client, clock, settings, startedMs } = options;
+  const observed = observe(cache, key, clock.now());
+  if (observed === undefined || observed.deployment.deleting) return;
+  const { namespace, uid } = observed.deployment;
+  const target = { namespace, name: historyName(observed.deployment.name) };
+  const stored = cache.revisions.get(`${namespace}/${target.name}`);
+  // Velero restores a history before the target, and would skip one that exists.
+  if (stored === undefined && observed.target === undefined) return;
+  const before = parseHistory(stored?.history?.text);
+  const fromMs = Math.max(startedMs, cache.unreachableUntil ?? 0) - 1000;
+  const history = extendHistory(before, observed, { fromMs, untilMs: fromMs + settings.pollIntervalMs });
+  const isOwned = stored?.history?.ownerUids.includes(uid) ?? true;
+  if ((history === before && isOwned) || !isObjectName(target.name)) return;
+  const body = buildHistory(observed, history, stored);
+  const method = stored ? 'mergePatch' : 'create';
+  if (isObserver(observed)) await storeObservedRevision(options, observed, signal);
+  const { sent, object } = await client[method](CONTROLLER_REVISIONS, target, body, { signal });
+  if (sent) cache.revisions.upsert(readStoredRevision(object));
+}
+
+/** KCM keeps no copy of a policy that a user deletes later. */
+async function storeObservedRevision(
+  { cache, client }: Options,
+  { deployment: { namespace }, storedRevisions, target }: Observed,
+  signal: AbortSignal,
+): Promise<void> {
+  const policy = cache.policies
+    .byIndex('hash', target?.policyRef?.hash ?? '')
+    .find((each) => each.namespace === namespace);
+  const revision = policy?.content.accepted;
+  if (revision === undefined || storedRevisions.includes(revision.sha256)) return;
+  const body = buildRevision(namespace, revision.sha256, revision.yaml, { isBesideKcm: true });
+  await client
+    .create(CONTROLLER_REVISIONS, { namespace, name: revisionName(revision.sha256) }, body, { signal })
+    .catch((error: unknown) => {
+      if (!isKubeError(error, 'AlreadyExists')) throw error;
+    });
+}

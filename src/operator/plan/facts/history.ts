@@ -1,0 +1,131 @@
+import { isFinished, NO_POLICY, type RolloutEntry } from '../objects/changes.ts';
+import type { HistoryEntry } from '../objects/history.ts';
+import type { Observed } from '../types.ts';
+import { findDeletion } from './deletion.ts';
+import { isObserver } from './deployed-state.ts';
+import { findLastSeen } from './last-report.ts';
+import { readRolloutRecord, type RolloutRecord } from './record.ts';
+
+type NodeState = Pick<HistoryEntry, 'evidence' | 'hashes' | 'state'>;
+
+/** The time in which the operator finds what has happened while it was not watching, in epoch milliseconds. */
+export interface CatchUp {
+  fromMs: number;
+  untilMs: number;
+}
+
+/**
+ * Adds what has happened since a history's newest entry: first the entries of the rollout record, and then the cluster's current state.
+ * The record keeps only the last phase of each update, so an update that has ended in the meantime gets an unknown start. That is also how
+ * the history begins for a cluster of an earlier release.
+ * @param history newest first
+ * @returns `history` itself if nothing has happened
+ */
+export function extendHistory(
+  history: readonly HistoryEntry[],
+  observed: Observed,
+  catchUp: CatchUp,
+): readonly HistoryEntry[] {
+  const [last] = history;
+  const record = readRolloutRecord(observed);
+  if (last === undefined && record === undefined) return history;
+  const deletion = last && describeDeletion(observed, last);
+  // A record that was reset for a rebuild describes neither the deleted cluster nor its successor.
+  const changes = record && !deletion && !(last && isDeletion(last)) ? [record, ...record.earlier] : [];
+  const isUnlogged = findLastSeen(observed) === 'unlogged';
+  const add = (entries: readonly HistoryEntry[], next: NodeState, sinceMs: number) => {
+    // The operator dates its own writes. It only notices a loss, or a write by KCM.
+    const isNoticed = !isCovered(next) && next.hashes[0] !== NO_POLICY && sinceMs >= catchUp.fromMs;
+    const isByKcm = isObserver(observed) && next.state === 'rolling';
+    return append(entries, next, sinceMs, (isNoticed || isByKcm) && sinceMs < catchUp.untilMs);
+  };
+  const recorded = changes.reduceRight(
+    (entries, { sinceMs }, index) =>
+      sinceMs > (last?.sinceMs ?? 0)
+        ? add(entries, describeChanges(changes.slice(index), isUnlogged), sinceMs)
+        : entries,
+    history,
+  );
+  return add(recorded, deletion ?? describeNow(observed, record, recorded[0], isUnlogged), observed.now);
+}
+
+/** Returns the history that a rollout record shows by itself. */
+export function convertChanges(changes: readonly RolloutEntry[]): readonly HistoryEntry[] {
+  return changes.reduceRight<readonly HistoryEntry[]>(
+    (entries, { sinceMs }, index) =>
+      append(entries, describeChanges(changes.slice(index), false), sinceMs, false),
+    [],
+  );
+}
+
+function append(
+  entries: readonly HistoryEntry[],
+  next: NodeState,
+  timeMs: number,
+  isLate: boolean,
+): readonly HistoryEntry[] {
+  const [last] = entries;
+  const sinceMs = Math.max(timeMs - (timeMs % 1000), last?.sinceMs ?? 0);
+  if (last === undefined) return [{ ...next, sinceMs, isStartUnknown: false }];
+  if (isSameState(last, next)) return entries;
+  const isStartMissed = next.state !== 'rolling' && !next.hashes.every((hash) => last.hashes.includes(hash));
+  if (!isStartMissed || !isCovered(last))
+    return [{ ...next, sinceMs, isStartUnknown: isLate && isCovered(last) }, ...entries];
+  const hashes = [...new Set([...next.hashes, ...last.hashes])];
+  const evidence = next.evidence === 'confirmed' ? last.evidence : next.evidence;
+  const update = { sinceMs, isStartUnknown: true, state: 'rolling', evidence, hashes } as const;
+  return [{ ...next, sinceMs, isStartUnknown: false }, update, ...entries];
+}
+
+function isSameState(a: NodeState, b: NodeState): boolean {
+  return a.state === b.state && a.evidence === b.evidence && a.hashes.join() === b.hashes.join();
+}
+
+/** Reports whether a state claims anything about the nodes. */
+function isCovered({ evidence }: NodeState): boolean {
+  return evidence !== 'unknown' && evidence !== 'noLog';
+}
+
+function isDeletion({ state }: NodeState): boolean {
+  return state === 'deleting' || state === 'deleted';
+}
+
+/** A node may run the last revision that has finished, or any later one. */
+function describeChanges(changes: readonly RolloutEntry[], isUnlogged: boolean): NodeState {
+  const index = changes.findIndex(({ phase }) => isFinished(phase));
+  const open = index < 0 ? changes : changes.slice(0, index + 1);
+  const hashes = [...new Set(open.map(({ hash }) => hash))];
+  const base = { state: changes[0]?.phase ?? 'rolling', hashes };
+  if (index < 0 || open.some(({ phase }) => phase === 'notConsumed')) return { ...base, evidence: 'unknown' };
+  if (hashes.includes(NO_POLICY)) return { ...base, evidence: 'none' };
+  if (isUnlogged) return { ...base, evidence: 'noLog' };
+  return { ...base, evidence: changes[index]?.phase === 'done' ? 'confirmed' : 'unconfirmed' };
+}
+
+function describeNow(
+  { target }: Observed,
+  record: RolloutRecord | undefined,
+  last: NodeState | undefined,
+  isUnlogged: boolean,
+): NodeState {
+  if (record === undefined) {
+    // The ConfigMap goes some time after a removal.
+    if (last?.hashes.join() === NO_POLICY && !isDeletion(last)) return last;
+    return { state: 'applied', evidence: target ? 'none' : 'unknown', hashes: [NO_POLICY] };
+  }
+  const state = describeChanges([record, ...record.earlier], isUnlogged);
+  const isInDoubt =
+    target === undefined || record.isDisplaced || (record.phase === 'done' && !record.isVerified);
+  return isInDoubt && state.evidence !== 'none' ? { ...state, evidence: 'unknown' } : state;
+}
+
+/** Only a deletion that was seen shows that there is no cluster. `clusterctl move` deletes a paused Cluster that keeps running. */
+function describeDeletion(observed: Observed, last: HistoryEntry): NodeState | undefined {
+  const cluster = observed.capiCluster ?? observed.targetProblem?.clusterWithoutTarget;
+  if (cluster === undefined)
+    return isDeletion(last) && !observed.unread?.includes('cluster')
+      ? { state: 'deleted', evidence: 'unknown', hashes: [NO_POLICY] }
+      : undefined;
+  if (findDeletion(observed) === undefined || cluster.pausedBy) return undefined;
+  return { state: 'deleting', evidence: last.evidence, hashes: last.hashes };
+}
