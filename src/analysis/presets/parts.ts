@@ -121,6 +121,20 @@ export function dropInternalWrites(): CommentedRule[] {
   return dropInternalTraffic().filter(({ rule }) => rule.verbs?.some((verb) => WRITES.includes(verb)));
 }
 
+/** Drops every request of Kubernetes' own components, of nodes and of service accounts. */
+export function dropMachines(): CommentedRule[] {
+  return [
+    {
+      why: 'All other requests of the control plane.',
+      rule: { level: 'None', users: [...COMPONENTS, 'system:kube-proxy'] },
+    },
+    {
+      why: 'All other requests of nodes and service accounts. Whoever steals such a token is recorded only by the rules above.',
+      rule: { level: 'None', userGroups: [...NODES, 'system:serviceaccounts'] },
+    },
+  ];
+}
+
 export function dropReads(): CommentedRule {
   return {
     why: 'Reads, of resources and of URLs, by everybody who has logged in. Anonymous requests and failed authentications (401)\nare not in this group, so they reach the last rule.',

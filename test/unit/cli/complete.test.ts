@@ -63,6 +63,7 @@ test.each<[string, string[], string[]]>([
       'gke',
       'k0rdent',
       'changes',
+      'pci',
       'humans',
       'minimum-cis',
       'minimum-pci',

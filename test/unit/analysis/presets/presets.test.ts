@@ -18,7 +18,7 @@ const PARAMETERS = { knownApis: KUBERNETES_APIS, groups: ['oidc:admins', 'oidc:d
 const buildPolicy = (preset: Preset): AuditPolicy => toAuditPolicy(preset.build(PARAMETERS));
 const ALL_PRESETS = PRESETS.map((preset) => [preset.name, buildPolicy(preset)] as const);
 /** All presets except those that deliberately leave out some users or reads. */
-const WHOLE_CLUSTER_PRESETS = ALL_PRESETS.filter(([name]) => name !== 'humans' && name !== 'changes');
+const WHOLE_CLUSTER_PRESETS = ALL_PRESETS.filter(([name]) => !['changes', 'pci', 'humans'].includes(name));
 
 const evaluators = new WeakMap<AuditPolicy, Evaluator>();
 function decide(policy: AuditPolicy, spec: RequestSpec): Decision {
@@ -310,6 +310,19 @@ describe('differences between presets', () => {
     }
   });
 
+  test('the "pci" preset records every request by people, and no routine of machines', () => {
+    const people = [...HUMAN_USERS.slice(0, 4), { noUser: true }];
+    const machines = [...COMPONENTS, ...HUMAN_USERS.slice(4)];
+    for (const { resource, group } of API_RESOURCES)
+      expect(
+        listLevels(getPreset('pci'), buildRequests(people, VERBS, ['prod'], { resource, apiGroup: group })),
+      ).not.toContain('None');
+    for (const resource of ['leases', 'configmaps', 'events', 'pods/status'])
+      expect(listLevels(getPreset('pci'), buildRequests(machines, VERBS, ['prod'], { resource }))).toEqual([
+        'None',
+      ]);
+  });
+
   test('the "humans" preset records requests from the configured groups, but not ConfigMap requests from other users', () => {
     const policy = getPreset('humans');
     for (const verb of VERBS) {
@@ -334,6 +347,7 @@ test('each preset has a summary and an intended audience, and gives a reason for
     'gke',
     'k0rdent',
     'changes',
+    'pci',
     'humans',
   ]);
   for (const preset of PRESETS) {
