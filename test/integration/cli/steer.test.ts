@@ -163,6 +163,18 @@ describe('hold and resume', () => {
     await expectRun('resume held', 0, 'is not on hold');
   });
 
+  test('status and check name a hold that stops nothing yet', async () => {
+    await create('idle', 'idle-1');
+    await expectRun('hold idle', 0, 'is on hold');
+    for (const command of ['status', 'check']) {
+      const { err, out } = await runOn(sharedKubeconfig(), [command, '-n', s.namespace]);
+      expect((out + err).replaceAll(/\s+/g, ' ')).toContain(
+        `kubectl audit-policy resume -n ${s.namespace} idle`,
+      );
+    }
+    await expectRun('resume idle', 0, 'no longer on hold');
+  });
+
   test('hold gives a hold from kubectl an owner that Flux keeps', async () => {
     await applyAsFlux('annotated');
     const metadata = { annotations: { [PROPAGATION]: 'Hold' } };

@@ -2,6 +2,7 @@ import type { ClusterState } from '../../fleet/state/cluster-state.ts';
 import { warnAboutDependencies } from '../../fleet/warnings/flux-dependency.ts';
 import type { Selection } from '../../fleet/state/selection.ts';
 import { warnAboutSettings } from '../../fleet/warnings/setting-warnings.ts';
+import { warnAboutHolds } from '../../fleet/warnings/hold-warnings.ts';
 import { warnAboutLogLoss } from '../../fleet/warnings/log-warnings.ts';
 import { formatParagraphs, splitMessage, type Paragraph } from '../../output/paragraphs.ts';
 import { wrap } from '../../output/wrap.ts';
@@ -21,8 +22,13 @@ export function formatWarnings(
   // A tenant cannot tell who delivers to a cluster that has no report, which is then `Pending`.
   const kcmClusters = items.filter(({ mode, state }) => mode === 'observer' && state !== 'Pending');
   const releases = fleet?.cache.helmReleases.list().filter(({ key }) => isShown(key, [key])) ?? [];
+  const users = Map.groupBy(items, (item) => `${item.namespace}/${item.policy?.name ?? ''}`);
   const others = [
     ...warnAboutDependencies(releases),
+    ...warnAboutHolds(
+      owners.filter(({ key }) => isShown(key, users.get(key)?.map(toKey) ?? [])),
+      fleet ? [fleet] : [],
+    ),
     ...warnAboutSettings(owners, new Set(kcmClusters.map(toKey)), fleet?.cache.kcmNamespace, isShown),
   ]
     .map((warning) => wrap(`warning: ${warning}.`, '  '))

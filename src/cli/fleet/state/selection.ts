@@ -3,6 +3,8 @@ import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { buildUnenrolledState, evaluateClusterState, type ClusterState } from './cluster-state.ts';
 import { describeExternalHalt } from './halts.ts';
+import { formatHoldRemoval } from '../../../operator/plan/reports/cluster/commands.ts';
+import { hasHeldCopies } from '../warnings/hold-warnings.ts';
 import { readPeriods } from './periods.ts';
 import { joinSentences } from '../../../text/format.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
@@ -36,7 +38,7 @@ export async function selectClusters(
       ...evaluateClusterState(observation, settings, cache.isReferencePruned),
       ...(selection.names.length > 0 && { history: readPeriods(cache, observation) }),
     }))
-    .map((state) => withWrittenConfigMap(fleet, state))
+    .map((state) => withHeldCopies(fleet, withWrittenConfigMap(fleet, state)))
     .map((state) => {
       const hash = state.policy?.hash;
       if (state.state !== 'ChangeHalted' || !hash) return state;
@@ -46,6 +48,14 @@ export async function selectClusters(
         message: joinSentences(state.message, describeExternalHalt(state.namespace, hash, annotated)),
       };
     });
+}
+
+/** The operator's message names only the cluster's own namespace, because tenants can read that message. */
+function withHeldCopies(fleet: Fleet, state: ClusterState): ClusterState {
+  const { message, namespace, policy } = state;
+  const own = formatHoldRemoval(policy?.name ?? '', namespace);
+  if (policy === null || !message.includes(own) || !hasHeldCopies(fleet, policy.name)) return state;
+  return { ...state, message: message.replace(own, formatHoldRemoval(policy.name, undefined)) };
 }
 
 /** The planner sees KCM's ConfigMap as it will be once KCM has acted. */

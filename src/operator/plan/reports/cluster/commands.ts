@@ -27,6 +27,11 @@ export function formatUndoCommand({ name, namespace }: ObjectMeta): string {
   return `"kubectl audit-policy undo -n ${namespace} ${name}"`;
 }
 
+/** Without a namespace, the command covers all copies of the policy. */
+export function formatHoldRemoval(name: string, namespace: string | undefined): string {
+  return `"kubectl audit-policy resume ${namespace === undefined ? '-A' : `-n ${namespace}`} ${name}"`;
+}
+
 export function formatApproveCommand({ name, namespace }: ObjectMeta, hash: string): string {
   return `"kubectl audit-policy approve -n ${namespace} ${name} --hash ${hash}"`;
 }

@@ -12,6 +12,7 @@ import type { ClusterAuditPolicy } from '../../objects/audit-policy.ts';
 import { getReferenceField, LAST_WAVE, type ClusterDeployment } from '../../objects/cluster-deployment.ts';
 import type { PolicyRefOwner } from '../../objects/managed-fields.ts';
 import type { ClusterCondition, Observed } from '../../types.ts';
+import { formatHoldRemoval } from './commands.ts';
 
 export function buildClusterCondition(
   { deployment }: Pick<Observed, 'deployment'>,
@@ -62,7 +63,7 @@ export function describeHold(policy: ClusterAuditPolicy): string {
   const { namespace } = source?.isHeld ? source : policy;
   const annotation = `Annotation ${ANNOTATION_PROPAGATION}${source?.isHeld ? ` of its source in namespace "${namespace}"` : ''}`;
   return propagation === 'Hold'
-    ? `${annotation} is Hold. To end the hold, remove the annotation in Git, or run "kubectl audit-policy resume -n ${namespace} ${name}".`
+    ? `${annotation} is Hold. To end the hold, remove the annotation in Git, or run ${formatHoldRemoval(name, namespace)}.`
     : `${annotation} is ${JSON.stringify(propagation.slice(0, 40))}, which counts as Hold. Write Immediate or Hold, or remove it.`;
 }
 

@@ -42,7 +42,7 @@ function describeInjectionObstacle({
     // Admission keeps the label of an injected control plane.
     target?.injection && target.policyRef
       ? undefined
-      : "To stay on that path, remove the control plane's label.",
+      : `To stay on that path, remove the control plane's label in Git, or run "kubectl label kubeadmcontrolplane -n ${deployment.namespace} ${controlPlane.name} ${LABEL_DELIVERY}-".`,
     suggestLeaving(other),
   );
 }
