@@ -2,7 +2,13 @@ import { jest } from '@jest/globals';
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { STANDARD_MINIMUMS } from '../../src/analysis/minimum/standards.ts';
-import { buildCluster, buildLargeFleet, MIXED_FLEET, renderCoverage } from '../support/coverage.ts';
+import {
+  buildCluster,
+  buildLargeFleet,
+  MIXED_FLEET,
+  REBUILT_CLUSTER,
+  renderCoverage,
+} from '../support/coverage.ts';
 import { findBrokenWords, findHidden, findOverflowing, findStructuralFaults } from './probes.ts';
 import { ReportBrowser } from './report-browser.ts';
 
@@ -167,4 +173,28 @@ test('HTML in a cluster name, a policy name or the minimum policy is rendered as
     expect(text).toContain(mark(place));
   expect(await page.locator('img, script').count()).toBe(0);
   expect({ consoleMessages, requests }).toEqual({ consoleMessages: [], requests: [] });
+});
+
+test.each([
+  ['a laptop', LAPTOP],
+  ['a phone', PHONE],
+  ['paper', PAPER],
+])('on %s, the report for a period shows each period of each cluster', async (medium, size) => {
+  const { page } = await browser.open(
+    renderCoverage(PCI, [REBUILT_CLUSTER, ...MIXED_FLEET], Date.UTC(2026, 5)),
+  );
+  await page.setViewportSize(size);
+  if (medium === 'paper') await page.emulateMedia({ media: 'print' });
+  const table = page.locator('.periods', { hasText: 'fleet/staging' });
+  expect(await table.locator('tbody td:last-child').allInnerTexts()).toEqual([
+    'Pass',
+    'Not verified',
+    '',
+    'Pass',
+    'Fail',
+    'Fail',
+  ]);
+  expect(await page.locator('.periods').count()).toBe(8);
+  expect(await findClipped(page)).toEqual([]);
+  expect(await page.evaluate(findStructuralFaults)).toEqual([]);
 });

@@ -55,6 +55,7 @@ export const LIMITATIONS = {
   },
   'The history omits what the operator did not see': {
     'a period omits a change that was made and undone while the operator could not see it': 10,
+    'a period omits an interrupted update, because the history was lost': 10,
   },
   'What the tests do not check': {
     'an unhealthy cluster breaks': 190,

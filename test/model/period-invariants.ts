@@ -1,3 +1,6 @@
+import { getString } from '../../src/api/json.ts';
+import { CONTROLLER_REVISIONS } from '../../src/api/kinds.ts';
+import { historyName } from '../../src/api/names.ts';
 import { buildCoverage } from '../../src/cli/fleet/audit-coverage/coverage.ts';
 import { readFleet } from '../../src/cli/fleet/read/read-fleet.ts';
 import type { Period } from '../../src/cli/fleet/state/periods.ts';
@@ -5,7 +8,7 @@ import { readRunningPolicies, type RunningCluster } from '../../src/cli/fleet/st
 import { selectClusters } from '../../src/cli/fleet/state/selection.ts';
 import { NONE } from './cluster.ts';
 import type { Report } from './invariants.ts';
-import type { RolloutModel } from './model.ts';
+import { toPath, type RolloutModel } from './model.ts';
 import { connect } from './status.ts';
 
 /** What a cluster's nodes ran in one minute. A node whose spec was edited records nothing, and so counts as `none`. */
@@ -17,10 +20,19 @@ interface Sample {
   wasUnseen: boolean;
 }
 
+/** Returns each cluster with its periods, as `status --minimum` reads them. */
+export async function readPast(model: RolloutModel): Promise<RunningCluster[]> {
+  const fleet = await readFleet(connect(model), { namespace: undefined, isReadOnly: true });
+  return readRunningPolicies(
+    fleet,
+    await selectClusters(fleet, { namespace: undefined, names: [] }, model.settings),
+  );
+}
+
 /** Compares what `status --minimum --since` reports at the end of a history with what the simulated nodes ran. */
 export class PeriodInvariants {
-  /** The number of minutes in which a period named the nodes' revisions, and of periods that passed. Tests require that there are some. */
-  readonly checked = { claims: 0, passes: 0 };
+  /** Called for each minute in which a period names the nodes' revisions, and for each period that passes. */
+  onCheck: ((what: 'claims' | 'passes') => void) | undefined;
   readonly #model: RolloutModel;
   readonly #report: Report;
   readonly #samples = new Map<string, Sample[]>();
@@ -54,27 +66,33 @@ export class PeriodInvariants {
   }
 
   async check(): Promise<void> {
-    const fleet = await readFleet(connect(this.#model), { namespace: undefined, isReadOnly: true });
-    const states = await selectClusters(fleet, { namespace: undefined, names: [] }, this.#model.settings);
-    for (const cluster of await readRunningPolicies(fleet, states)) {
+    for (const cluster of await readPast(this.#model)) {
       const samples = this.#samples.get(cluster.name) ?? [];
       for (const sample of samples) this.#checkClaim(cluster, sample);
       this.#checkPasses(cluster, samples);
     }
   }
 
-  #checkClaim({ name, periods }: RunningCluster, { atMs, hashes, minute, wasUnseen }: Sample): void {
+  #checkClaim(
+    { name, namespace, periods }: RunningCluster,
+    { atMs, hashes, minute, wasUnseen }: Sample,
+  ): void {
     const all = periods.map(({ period }) => period);
     const index = all.findLastIndex(({ endedBy }) => atMs < Date.parse(endedBy));
     // If the end of a period is unknown, the next one may have begun.
     const candidates = all.slice(all[index]?.until === null ? index - 1 : index, index + 1);
     if (!candidates.every(isClaim)) return;
-    this.checked.claims += 1;
+    this.onCheck?.('claims');
     if (hashes.every((hash) => candidates.some((period) => period.hashes.includes(hash)))) return;
+    const history = this.#model.api.objects.get(
+      toPath(CONTROLLER_REVISIONS, { namespace, name: historyName(name) }),
+    );
+    const wasLost = atMs < Date.parse(getString(history, 'metadata', 'creationTimestamp') ?? '');
+    const excuse = wasLost && 'a period omits an interrupted update, because the history was lost';
     this.#report(
       wasUnseen
         ? 'a period omits a change that was made and undone while the operator could not see it'
-        : 'a period claims a revision that the nodes did not have',
+        : excuse || 'a period claims a revision that the nodes did not have',
       `${name} ran ${hashes.join()} in minute ${minute}: ${JSON.stringify(candidates)}`,
     );
   }
@@ -88,7 +106,7 @@ export class PeriodInvariants {
       const sinceMs = Date.parse(period.endedBy) - 60_000;
       const [row] = buildCoverage([minimum], [cluster], this.#model.clock.now(), sinceMs).rows;
       if (row?.verdict !== 'Pass') continue;
-      this.checked.passes += 1;
+      this.onCheck?.('passes');
       const wrong = samples.find(
         ({ atMs, hashes }) => atMs >= sinceMs && hashes.some((hash) => hash !== current.hash),
       );

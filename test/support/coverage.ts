@@ -2,6 +2,7 @@ import { readMinimum } from '../../src/analysis/minimum/minimum.ts';
 import { buildCoverage } from '../../src/cli/fleet/audit-coverage/coverage.ts';
 import { renderCoverageReport } from '../../src/cli/fleet/audit-coverage/report.ts';
 import type { Scope } from '../../src/cli/fleet/audit-coverage/scope.ts';
+import { parseHistory } from '../../src/operator/plan/objects/history.ts';
 import { listPeriods } from '../../src/cli/fleet/state/periods.ts';
 import type { RunningCluster } from '../../src/cli/fleet/state/running-policy.ts';
 
@@ -16,6 +17,7 @@ export const SCOPE: Scope = {
 const NOW_MS = Date.UTC(2026, 11, 26, 9, 12);
 const BASELINE = { hash: 'b4dfc723', name: 'baseline', policy: { rules: [{ level: 'Request' }] } };
 const QUIET_RULES = [{ level: 'None', resources: [{ resources: ['pods/exec'] }] }, { level: 'Request' }];
+const QUIET = { hash: '5321b167', name: 'quiet', policy: { rules: QUIET_RULES } };
 
 export function buildCluster(name: string, parts: Partial<RunningCluster> = {}): RunningCluster {
   const since = '2026-05-01T00:00:00Z';
@@ -65,9 +67,25 @@ export const MIXED_FLEET = [
   }),
   buildCluster('lab', { evidence: 'none', since: null, revisions: [] }),
   buildCluster('payments', {
-    revisions: [{ hash: '5321b167', name: 'quiet', policy: { rules: QUIET_RULES } }],
+    revisions: [QUIET],
   }),
 ];
+
+const REBUILT_HISTORY = `2026-11-02T10:12:00Z done confirmed b4dfc723
+2026-11-02T10:00:00Z rolling unknown b4dfc723
+2026-11-01T18:00:00Z deleted unknown none
+2026-08-14T09:30:00Z done confirmed b4dfc723
+<2026-08-14T09:30:00Z rolling confirmed b4dfc723,5321b167
+2026-02-01T08:00:00Z done confirmed 5321b167`;
+
+/** A cluster that once recorded too little, and was later rebuilt. */
+export const REBUILT_CLUSTER = buildCluster('staging', {
+  since: '2026-11-02T10:12:00Z',
+  periods: listPeriods(parseHistory(REBUILT_HISTORY), NOW_MS).map((period) => ({
+    period,
+    revisions: [BASELINE, QUIET].filter(({ hash }) => period.hashes.includes(hash)),
+  })),
+});
 
 /** Repeats `MIXED_FLEET` with numbered names. */
 export function buildLargeFleet(size: number, suffix = ''): RunningCluster[] {

@@ -174,6 +174,35 @@ test('a Cluster API Cluster without a ClusterDeployment is reported as not verif
   );
 });
 
+test('--since lists the periods of a cluster, and passes it only from its first confirmed revision', async () => {
+  await s.fleet.createPolicy('fresh', [
+    { level: 'Request', users: ['jane'], nonResourceURLs: ['/logs'] },
+    ...METADATA_RULES,
+  ]);
+  const hash = await createCluster('recent', 'fresh');
+  const read = async (since: string) => {
+    const { code, out } = await status('--since', since, '-o', 'json', 'recent');
+    return { code, ...JSON.parse(out).clusters[0] };
+  };
+  await eventually(async () =>
+    expect(await read('365d')).toMatchObject({
+      code: 1,
+      periods: [
+        { hashes: [hash], state: 'done', result: 'kept' },
+        { hashes: [hash], state: 'rolling', result: 'unknown', from: expect.any(String) },
+        { hashes: [], state: 'notRecorded', result: 'unknown', from: null },
+      ],
+    }),
+  );
+  const { periods } = await read('365d');
+  expect(await read(periods[0].from)).toMatchObject({ code: 0, periods: [{ result: 'kept' }] });
+  expect((await status('--since', '365d', 'recent')).out).toMatch(
+    /recent +unknown +\S+ \S+ UTC +- .*Not verified\n/,
+  );
+  expect(await status('--since', '2999-01-01')).toMatchObject({ code: 2 });
+  expect(await runOn(sharedKubeconfig(), ['status', '--since', '1d'])).toMatchObject({ code: 2 });
+});
+
 test('a cluster whose API server is down is reported as not verified', async () => {
   await s.fleet.createPolicy('strict', METADATA_RULES);
   await createCluster('dead', 'strict');

@@ -29,7 +29,7 @@ export function renderPeriods({ name, periods }: ClusterRow): Html {
       ${periods.map(
         ({ period, verdict }, index) =>
           html`<tr>
-            ${formatPeriod(period, index).map((cell) => html`<td>${renderDates(cell)}</td>`)}
+            ${formatPeriod(period, index).map((cell, column) => (column === 0 ? html`<th scope="row">${renderDates(cell)}</th>` : html`<td>${renderDates(cell)}</td>`))}
             <td>${verdict && renderBadge(verdict)}</td>
           </tr>`,
       )}

@@ -11,6 +11,7 @@ import type { Observed, PlanSettings } from '../../plan/types.ts';
 import { buildHistory } from '../../plan/writes/history.ts';
 import { buildRevision } from '../../plan/writes/manifests.ts';
 import type { ClusterStore } from '../cluster-store.ts';
+import type { ControllerMemory } from '../cluster/memory.ts';
 import { observe } from '../cluster/observe.ts';
 
 interface Options {
@@ -18,22 +19,22 @@ interface Options {
   cache: ClusterStore;
   clock: Clock;
   settings: PlanSettings;
-  /** When this process became the leader, in epoch milliseconds. */
-  startedMs: number;
+  memory: ControllerMemory;
 }
 
 /** Brings a cluster's history up to date. No rollout waits for this write, and the planner never reads its result. */
 export async function recordHistory(options: Options, key: string, signal: AbortSignal): Promise<void> {
-  const { cache, client, clock, settings, startedMs } = options;
+  const { cache, client, clock, memory, settings } = options;
   const observed = observe(cache, key, clock.now());
   if (observed === undefined || observed.deployment.deleting) return;
   const { namespace, uid } = observed.deployment;
+  const firstSeenMs = (memory.get(key).firstSeenMs ??= observed.now);
   const target = { namespace, name: historyName(observed.deployment.name) };
   const stored = cache.revisions.get(`${namespace}/${target.name}`);
   // Velero restores a history before the target, and would skip one that exists.
   if (stored === undefined && observed.target === undefined) return;
   const before = parseHistory(stored?.history?.text);
-  const fromMs = Math.max(startedMs, cache.unreachableUntil ?? 0) - 1000;
+  const fromMs = Math.max(firstSeenMs, cache.unreachableUntil ?? 0) - 1000;
   const history = extendHistory(before, observed, { fromMs, untilMs: fromMs + settings.pollIntervalMs });
   const isOwned = stored?.history?.ownerUids.includes(uid) ?? true;
   if ((history === before && isOwned) || !isObjectName(target.name)) return;

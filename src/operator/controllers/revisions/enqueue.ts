@@ -28,10 +28,11 @@ export function enqueueRevisions(cache: ClusterStore, namespaces: WorkQueue, unt
   }, until);
   cache.targets.follow(({ before, after }) => {
     if (before?.policyRef === undefined) return;
-    if (before.policyRef.hash !== after?.policyRef?.hash) add(before);
+    // Without Cluster API, only the HelmRelease shows that a rollout has finished.
+    if (before.policyRef.hash !== after?.policyRef?.hash || (after?.settled && !before.settled)) add(before);
   }, until);
 }
 
-function fingerprintUsage({ annotatedSha256, sha256 }: PolicyConfigMap): string {
-  return [annotatedSha256, sha256].join();
+function fingerprintUsage({ annotatedSha256, changes, sha256, verified }: PolicyConfigMap): string {
+  return [annotatedSha256, sha256, verified, changes[0]?.phase].join();
 }

@@ -1,10 +1,12 @@
+import type { Reason } from '../../../api/reasons.ts';
 import { isFinished, NO_POLICY, type RolloutEntry } from '../objects/changes.ts';
 import type { HistoryEntry } from '../objects/history.ts';
 import type { Observed } from '../types.ts';
 import { findDeletion } from './deletion.ts';
-import { isObserver } from './deployed-state.ts';
-import { findLastSeen } from './last-report.ts';
+import { isObserver, isValuesWritePending } from './deployed-state.ts';
+import { findLastReport, findLastSeen } from './last-report.ts';
 import { readRolloutRecord, type RolloutRecord } from './record.ts';
+import { isRestored } from './restore.ts';
 
 type NodeState = Pick<HistoryEntry, 'evidence' | 'hashes' | 'state'>;
 
@@ -33,12 +35,8 @@ export function extendHistory(
   // A record that was reset for a rebuild describes neither the deleted cluster nor its successor.
   const changes = record && !deletion && !(last && isDeletion(last)) ? [record, ...record.earlier] : [];
   const isUnlogged = findLastSeen(observed) === 'unlogged';
-  const add = (entries: readonly HistoryEntry[], next: NodeState, sinceMs: number) => {
-    // The operator dates its own writes. It only notices a loss, or a write by KCM.
-    const isNoticed = !isCovered(next) && next.hashes[0] !== NO_POLICY && sinceMs >= catchUp.fromMs;
-    const isByKcm = isObserver(observed) && next.state === 'rolling';
-    return append(entries, next, sinceMs, (isNoticed || isByKcm) && sinceMs < catchUp.untilMs);
-  };
+  const add = (entries: readonly HistoryEntry[], next: NodeState, sinceMs: number) =>
+    append(entries, next, sinceMs, mayBeLate({ ...next, sinceMs }, last, observed, catchUp));
   const recorded = changes.reduceRight(
     (entries, { sinceMs }, index) =>
       sinceMs > (last?.sinceMs ?? 0)
@@ -47,6 +45,19 @@ export function extendHistory(
     history,
   );
   return add(recorded, deletion ?? describeNow(observed, record, recorded[0], isUnlogged), observed.now);
+}
+
+/** The operator dates its own writes. It only notices a loss, a write by KCM, or a Cluster that a restore had hidden. */
+function mayBeLate(
+  next: NodeState & { sinceMs: number },
+  last: HistoryEntry | undefined,
+  observed: Observed,
+  { fromMs, untilMs }: CatchUp,
+): boolean {
+  if (last?.state === 'deleted' && isRestored(observed)) return true;
+  const isNoticed = !isCovered(next) && next.sinceMs >= fromMs;
+  const isByKcm = isObserver(observed) && next.state === 'rolling';
+  return (isNoticed || isByKcm) && next.sinceMs < untilMs;
 }
 
 /** Returns the history that a rollout record shows by itself. */
@@ -82,8 +93,8 @@ function isSameState(a: NodeState, b: NodeState): boolean {
 }
 
 /** Reports whether a state claims anything about the nodes. */
-function isCovered({ evidence }: NodeState): boolean {
-  return evidence !== 'unknown' && evidence !== 'noLog';
+function isCovered({ evidence, state }: NodeState): boolean {
+  return state === 'deleted' || (evidence !== 'unknown' && evidence !== 'noLog');
 }
 
 function isDeletion({ state }: NodeState): boolean {
@@ -103,7 +114,7 @@ function describeChanges(changes: readonly RolloutEntry[], isUnlogged: boolean):
 }
 
 function describeNow(
-  { target }: Observed,
+  observed: Observed,
   record: RolloutRecord | undefined,
   last: NodeState | undefined,
   isUnlogged: boolean,
@@ -111,12 +122,17 @@ function describeNow(
   if (record === undefined) {
     // The ConfigMap goes some time after a removal.
     if (last?.hashes.join() === NO_POLICY && !isDeletion(last)) return last;
-    return { state: 'applied', evidence: target ? 'none' : 'unknown', hashes: [NO_POLICY] };
+    return { state: 'applied', evidence: observed.target ? 'none' : 'unknown', hashes: [NO_POLICY] };
   }
   const state = describeChanges([record, ...record.earlier], isUnlogged);
-  const isInDoubt =
-    target === undefined || record.isDisplaced || (record.phase === 'done' && !record.isVerified);
-  return isInDoubt && state.evidence !== 'none' ? { ...state, evidence: 'unknown' } : state;
+  return isInDoubt(observed, record) && state.evidence !== 'none' ? { ...state, evidence: 'unknown' } : state;
+}
+
+function isInDoubt(observed: Observed, { isDisplaced, isVerified, phase }: RolloutRecord): boolean {
+  if (observed.target === undefined || isDisplaced) return true;
+  if (findLastReport(observed)?.reason === ('ControlPlaneUnreadable' satisfies Reason)) return true;
+  // The write that begins the next update drops the confirmation.
+  return phase === 'done' && !isVerified && !isValuesWritePending(observed);
 }
 
 /** Only a deletion that was seen shows that there is no cluster. `clusterctl move` deletes a paused Cluster that keeps running. */
