@@ -228,6 +228,9 @@ export const COVERAGE_STYLE = css`
     text-align: left;
     overflow-wrap: anywhere;
   }
+  .periods b {
+    color: var(--ink);
+  }
 
   :is(.reason, .entry) {
     padding: 0.75rem 0 0.5rem;
@@ -318,6 +321,12 @@ export const COVERAGE_STYLE = css`
     table.periods thead {
       position: static;
       clip-path: none;
+    }
+    table.periods thead tr + tr {
+      display: none;
+    }
+    .periods td:first-of-type::before {
+      content: 'until ';
     }
     #matrix.columns tr:not(:has(> :nth-child(6))) {
       grid-template-columns: repeat(3, 1fr);
