@@ -51,3 +51,10 @@ test('the docs never run npx audit-policy, because we do not own that package na
   const pages = ['README.md', 'CONTRIBUTING.md', ...globSync('{docs,charts,examples,test}/**/*.md')];
   expect(pages.filter((page) => readFileSync(page, 'utf8').includes('npx audit-policy'))).toEqual([]);
 });
+
+test('the pages that lead to a safe first commit have at most 5,000 words', () => {
+  const pages = ['README.md', 'docs/install.md', 'docs/quick-start/injection.md', 'docs/audit-folder.md'];
+  const countWords = (page: string) => readFileSync(page, 'utf8').trim().split(/\s+/).length;
+  expect(countWords('README.md')).toBeLessThanOrEqual(900);
+  expect(pages.map(countWords).reduce((sum, words) => sum + words)).toBeLessThanOrEqual(5000);
+});
