@@ -188,9 +188,9 @@ function isOwnWrite(request: RequestCount): boolean {
   return isWrite(request) && request.resource !== 'events';
 }
 
-/** Whether a write is made per policy (its status or stored revision) rather than per cluster. */
+/** Whether a write is made per policy (its status) rather than per cluster. */
 function isPerPolicy({ resource }: RequestCount): boolean {
-  return resource === 'clusterauditpolicies' || resource === 'controllerrevisions';
+  return resource === 'clusterauditpolicies';
 }
 
 function formatTable(cells: readonly (readonly string[])[]): string[] {

@@ -61,8 +61,13 @@ export async function readEndState(
     deployments: indexByName(deployments, summarizeDeployment),
     helmReleases: indexByName(releases, summarizeRelease),
     configMaps: indexByName(maps, summarizeConfigMap),
-    revisions: indexByName(revisions, summarizeRevision),
+    revisions: indexByName(revisions?.filter(isStoredPolicy), summarizeRevision),
   };
+}
+
+/** A history records the way to the end state, which differs between runs. */
+function isStoredPolicy({ metadata }: KubeObject): boolean {
+  return !metadata.name.startsWith('audit-policy-history-');
 }
 
 function summarizePolicy(policy: KubeObject): Json {

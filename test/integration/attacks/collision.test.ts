@@ -27,7 +27,9 @@ afterAll(() => s.stop());
 const renderRules = (rules: unknown) => readPolicySpec({ policy: { rules } }).accepted;
 const readContent = async (cluster: string) => (await s.configMap(cluster))?.data?.policy;
 const listRevisions = async () =>
-  (await s.api.list(controllerRevisions(s.namespace))).map(({ metadata }) => metadata.name);
+  (await s.api.list(controllerRevisions(s.namespace), { labelSelector: 'auditpolicy.dev/hash' })).map(
+    ({ metadata }) => metadata.name,
+  );
 
 test('the two test policies have the same short hash', () => {
   expect(renderRules(FIRST)).toMatchObject({ hash: HASH, sha256: SHA256.first });

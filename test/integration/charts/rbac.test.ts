@@ -150,7 +150,8 @@ const readRequests = async (): Promise<MadeRequest[]> =>
 const content = async () =>
   (await api.find(configMaps(objects.namespace, 'c-audit-policy')))?.data?.policy ?? '';
 const hash = async () => dig(await objects.release('c'), 'spec', 'values', 'audit', 'policyRef', 'hash');
-const countRevisions = async () => (await api.list(controllerRevisions(objects.namespace))).length;
+const countRevisions = async () =>
+  (await api.list(controllerRevisions(objects.namespace), { labelSelector: 'auditpolicy.dev/hash' })).length;
 const report = () => api.find(auditReports(objects.namespace, 'c'));
 
 test('the operator deploys, edits, repairs and clears a policy with the permissions in config/rbac', async () => {

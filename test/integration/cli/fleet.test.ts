@@ -239,7 +239,7 @@ describe('status', () => {
   test('status shows a single cluster as a tree of its objects', async () => {
     const { code, err, out } = await kubectl(['status', 'in-place']);
     expect({ code, err }).toEqual({ code: 0, err: '' });
-    expect(out.replace(/20\d\d-.* UTC/, 'TIME'))
+    expect(out.replaceAll(/20\d\d-\S+ \S+ UTC/g, '2026-01-01 00:00 UTC'))
       .toBe(`✔ ${s.namespace}/in-place: InPlace (managed by the operator, checked for Kubernetes 1.34)
 ├─ ✔ ClusterAuditPolicy p: revision da099788
 ├─ ✔ ConfigMap in-place-audit-policy: the same revision
@@ -247,8 +247,9 @@ describe('status', () => {
 ├─ ✔ upgrade: finished by Flux
 └─ ► control plane: unknown whether it reads the policy
 
-SINCE                 REVISION  UPDATE
-TIME  da099788  applied by Flux
+FROM                  UNTIL                 REVISION  NODES
+2026-01-01 00:00 UTC  now                   da099788  nodes not visible
+2026-01-01 00:00 UTC  2026-01-01 00:00 UTC  da099788  not known (updating)
 `);
     const lost = await kubectl(['status', 'lost']);
     expect(lost.code).toBe(1);

@@ -1,6 +1,6 @@
 import { eventually } from '../../support/eventually.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
-import { auditPolicies, configMaps, controllerRevisions } from '../../support/kinds.ts';
+import { auditPolicies, clusterDeployments, configMaps, controllerRevisions } from '../../support/kinds.ts';
 import { Scenario } from '../../support/scenario.ts';
 
 const METADATA_HASH = 'da099788';
@@ -56,7 +56,7 @@ describe('a ConfigMap that KCM left behind', () => {
   });
 });
 
-test('unused revisions beyond the history limit are removed, and revisions in use are kept', async () => {
+test('unused revisions beyond the limit stay only for the history, and go with it', async () => {
   const own = await Scenario.start('history', { revisionHistoryLimit: 0 });
   try {
     await own.fleet.createPolicy('p', METADATA_RULES);
@@ -66,12 +66,17 @@ test('unused revisions beyond the history limit are removed, and revisions in us
     await own.waitUntilSettled('c');
     await own.fleet.editPolicy('p', REQUEST_RULES);
     await own.waitForHash('c', '61d03756');
-    const hashes = async () =>
-      (await own.api.list(controllerRevisions(own.namespace))).map(
-        ({ metadata }) => metadata.labels?.['auditpolicy.dev/hash'],
-      );
-    expect(await hashes()).toHaveLength(3);
-    await eventually(async () => expect(await hashes()).toEqual(['61d03756']));
+    const listHashes = async (isDelivered: boolean) =>
+      (await own.api.list(controllerRevisions(own.namespace), { labelSelector: 'auditpolicy.dev/hash' }))
+        .filter(({ metadata }) => isDelivered === !metadata.annotations?.['auditpolicy.dev/undelivered'])
+        .map(({ metadata }) => metadata.labels?.['auditpolicy.dev/hash']);
+    await eventually(async () => expect(await listHashes(true)).toEqual(['61d03756']));
+    expect(await listHashes(false)).toEqual(['5321b167', 'da099788']);
+    // This API server has no garbage collector.
+    await own.api.delete(clusterDeployments(own.namespace, 'c'));
+    await own.api.delete(configMaps(own.namespace, 'c-audit-policy'));
+    await own.api.delete(controllerRevisions(own.namespace, 'audit-policy-history-c'));
+    await eventually(async () => expect(await listHashes(false)).toEqual([]));
   } finally {
     await own.stop();
   }

@@ -251,8 +251,8 @@ test.each(['K0sControlPlane', 'K0smotronControlPlane', 'RKE2ControlPlane'] as co
     await s.restartOperator();
     await s.settledWrites();
     expect(await listPhases(name)).toEqual(['rolling', 'notConsumed', 'done']);
-    expect((await runOn(sharedKubeconfig(), ['status', name, '-n', s.namespace])).out).toContain(
-      'in progress, repair unconfirmed',
+    expect((await runOn(sharedKubeconfig(), ['status', name, '-n', s.namespace])).out).toMatch(
+      /UTC +now +\w+ +not known \(updating\)/,
     );
 
     await getControlPlanes(s).step(name);

@@ -96,7 +96,9 @@ async function runFlux(name: Name): Promise<void> {
 
 /** Halts the policy that the fleet runs, and shows that the halt stops a cluster that does not run it. */
 async function halt(): Promise<void> {
-  const [revision] = await s.api.list(controllerRevisions(origin.namespace));
+  const [revision] = await s.api.list(controllerRevisions(origin.namespace), {
+    labelSelector: 'auditpolicy.dev/hash',
+  });
   const { name, labels } = revision!.metadata;
   const annotations = {
     'auditpolicy.dev/broke': JSON.stringify({ gone: 'Flux has rolled it back' }),

@@ -127,7 +127,7 @@ test.each([
     ),
 );
 
-test('the cluster tree is followed by the change history, newest first', () => {
+test('the cluster tree shows the periods of the rollout record, if the history cannot be read', () => {
   const changes = [
     { hash: '11111111', state: 'done', since: '2026-11-01T11:50:00.000Z' },
     { hash: '33333333', state: 'rolling', since: '2026-11-01T11:40:00.000Z' },
@@ -136,12 +136,13 @@ test('the cluster tree is followed by the change history, newest first', () => {
   expect(
     formatTree({ ...good, changes })
       .split('\n')
-      .slice(-5),
+      .slice(-6),
   ).toEqual([
-    'SINCE                 REVISION  UPDATE',
-    '2026-11-01 11:50 UTC  11111111  on all nodes',
-    '2026-11-01 11:40 UTC  33333333  superseded',
-    '2026-10-01 07:00 UTC  22222222  applied by Flux',
+    'FROM                  UNTIL                 REVISION                    NODES',
+    '2026-11-01 11:50 UTC  now                   11111111                    on all nodes',
+    'unknown               2026-11-01 11:50 UTC  22222222→33333333→11111111  nodes not visible (updating)',
+    '2026-11-01 11:40 UTC  unknown               22222222→33333333           nodes not visible (updating)',
+    '2026-10-01 07:00 UTC  2026-11-01 11:40 UTC  22222222                    nodes not visible',
     '',
   ]);
 });

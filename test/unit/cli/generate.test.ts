@@ -1,3 +1,6 @@
+import { readMinimum } from '../../../src/analysis/minimum/minimum.ts';
+import { checkMinimum } from '../../../src/analysis/minimum/search.ts';
+import { MAX_KUBEADM_POLICY_BYTES } from '../../../src/policy/delivery-limits.ts';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
 import { PRESETS } from '../../../src/analysis/presets/all.ts';
 import { KUBERNETES_APIS, toAuditPolicy } from '../../../src/analysis/presets/preset.ts';
@@ -128,4 +131,14 @@ test('generate escapes control characters in a group name without changing the n
   const { out } = await run(['generate', 'humans', '--group', group]);
   expect(out).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/);
   expect(readPolicyFile(out).accepted?.policy.rules?.[1]?.userGroups).toEqual([group]);
+});
+
+test("the preset pci needs no accepted gap, meets minimum-pci, and fits injection's size limit", async () => {
+  const { out } = await run(['generate', 'pci', '--name', 'pci']);
+  expect(out).not.toContain('accepted-gaps');
+  const { accepted } = readPolicySpec(parseDocuments(out)[0].spec);
+  expect(accepted.yaml.length).toBeLessThan(MAX_KUBEADM_POLICY_BYTES);
+  const minimum = readMinimum((await run(['generate', 'minimum-pci'])).out).minimum;
+  expect(checkMinimum(minimum, accepted.policy)).toMatchObject({ shortfalls: [], isUndecided: false });
+  expect(await run(['lint', '-', '--profile', 'pci'], { stdin: out })).toMatchObject({ code: 0 });
 });

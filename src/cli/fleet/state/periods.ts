@@ -60,7 +60,7 @@ export function describeNodes({ evidence, hashes, state }: Period): string {
   const isMixed = hashes.length > 1;
   const nodes = {
     confirmed: isMixed ? 'mixed nodes' : 'on all nodes',
-    unconfirmed: 'applied, nodes not visible',
+    unconfirmed: 'nodes not visible',
     unknown: 'not known',
     none: isMixed ? 'some nodes without a policy' : 'no policy',
     noLog: 'no log file or webhook',

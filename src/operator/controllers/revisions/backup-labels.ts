@@ -15,7 +15,9 @@ export async function labelForBackup(
     .byIndex('namespace', namespace)
     .filter(({ key }) => cache.deployments.get(parseConfigMapName(key) ?? '')?.assignment);
   if (records.length === 0) return;
-  const revisions = cache.revisions.byIndex('namespace', namespace).filter(({ sha256 }) => sha256 !== '');
+  const revisions = cache.revisions
+    .byIndex('namespace', namespace)
+    .filter(({ history, sha256 }) => sha256 !== '' || history);
   for (const [kind, objects] of [
     [CONTROLLER_REVISIONS, revisions],
     [CONFIG_MAPS, records],
