@@ -18,7 +18,7 @@ import { dig } from '../../support/json.ts';
 import * as kinds from '../../support/kinds.ts';
 import { buildCluster } from '../../support/kubeadm-fleet.ts';
 import { Reader } from '../../support/reader.ts';
-import { run as runOffline, TestFolder } from '../../unit/cli/run.ts';
+import { parseDocuments, run as runOffline, TestFolder } from '../../unit/cli/run.ts';
 
 const files = new TestFolder();
 const POLICY_FILE = files.write(
@@ -200,6 +200,25 @@ test("the user's file keeps its comments, and never replaces another policy", as
   expect((await withName('taken')).text).toContain('has another policy "taken"');
   expect((await withName('own')).code).toBe(0);
   expect(snapshot('own')['base/policy.yaml']).toContain('# mine');
+});
+
+test.each([
+  [[], '1d'],
+  [['--soak', '2h'], '2h'],
+])("-f %j keeps the annotations of the user's ClusterAuditPolicy", async (args, soak) => {
+  const annotations = { 'auditpolicy.dev/accepted-gaps': 'drops-12345678', 'auditpolicy.dev/soak': '1d' };
+  const manifest = policyManifest('own', REQUEST_RULES, annotations);
+  const file = files.write('annotated.yaml', JSON.stringify(manifest));
+  const policy = ['-f', file, '--name', 'annotated'];
+  const { text } = await enrol(soak, '-n', 'fleet', '--first', 'staging', ...policy, ...args);
+  expect(text).not.toContain('nothing was written');
+  const [written] = parseDocuments(readFileSync(at(soak, 'base/policy.yaml'), 'utf8'));
+  expect(dig(written, 'metadata', 'annotations')).toEqual({
+    ...annotations,
+    'auditpolicy.dev/soak': soak,
+    'auditpolicy.dev/canary-wave': '-1',
+    'auditpolicy.dev/log': 'disposable',
+  });
 });
 
 test('diff -k previews a folder, quotes an error of kubectl, and kubectl accepts the folder', async () => {

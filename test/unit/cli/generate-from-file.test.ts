@@ -104,3 +104,23 @@ test.each([
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toContain(message);
 });
+
+test.each([
+  [[], '-1'],
+  [['--canary-wave', '2'], '2'],
+])('generate -f %j keeps the annotations that a user has set', async (args, canaryWave) => {
+  const own = { 'auditpolicy.dev/soak': '1d', 'example.com/ticket': 'SEC-1\nSEC-2' };
+  const annotations = {
+    ...own,
+    'auditpolicy.dev/canary-wave': -1,
+    'kubectl.kubernetes.io/last-applied-configuration': '{}',
+    'meta.helm.sh/release-name': 'old',
+  };
+  const stdin = MANIFEST.replace('  namespace: fleet', `  annotations: ${JSON.stringify(annotations)}`);
+  const { out } = await run(['generate', '-f', '-', '--name', 'new', ...args], { stdin });
+  expect(dig(parseDocuments(out)[0], 'metadata')).toEqual({
+    name: 'new',
+    annotations: { ...own, 'auditpolicy.dev/canary-wave': canaryWave },
+  });
+  expect(out).toContain('# Probes.');
+});
