@@ -35,7 +35,8 @@ async function findBuilders(reader: KustomizationReader, identities: readonly st
   const visited = new Set<string>();
   const visit = async (kustomization: Kustomization): Promise<void> => {
     const { folder, patches, source, value } = kustomization;
-    if (visited.has(resolve(folder))) return;
+    // A folder cannot be built by its own parts, which may be thousands.
+    if (visited.has(resolve(folder)) || wanted.has(await identifyFile(folder))) return;
     visited.add(resolve(folder));
     const resources = RESOURCE_FIELDS.flatMap((field) => getList(value, field)).flatMap((entry) =>
       typeof entry === 'string' ? resolvePath(folder, entry) : [],

@@ -1,4 +1,4 @@
-import { listParseErrors, type ParsedObject } from '../../analysis/embedded/objects.ts';
+import { listParseErrors, readObjects, type ParsedObject } from '../../analysis/embedded/objects.ts';
 import { at, isObject, getString } from '../../api/json.ts';
 import {
   HELM_RELEASE_API_VERSION,
@@ -10,7 +10,18 @@ import {
 import { UsageError } from '../io.ts';
 import { formatUsageProblem } from '../output/problems.ts';
 import { printableLine } from '../output/terminal.ts';
+import { readBuiltObjects } from './built-objects.ts';
 import type { Input } from './files.ts';
+import { getOrCompute } from './memo.ts';
+
+const objectsByInput = new WeakMap<Input, readonly ParsedObject[]>();
+
+/** Parses an input only once. Several checks read each input, and the output of kustomize can have megabytes. */
+export function readInputObjects(input: Input): readonly ParsedObject[] {
+  return getOrCompute(objectsByInput, input, () =>
+    (input.isBuilt ? readBuiltObjects : readObjects)(input.text),
+  );
+}
 
 /** The kinds that the commands read. All other kinds are skipped. */
 export type KnownKind = 'ClusterAuditPolicy' | 'ClusterDeployment' | 'HelmRelease' | 'Cluster';

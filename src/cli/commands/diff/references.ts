@@ -1,4 +1,4 @@
-import { diffRequests, type RequestChanges } from '../../../analysis/diff/changes.ts';
+import type { RequestChanges } from '../../../analysis/diff/changes.ts';
 import { count } from '../../../text/format.ts';
 import type { ChangedReference, ResolvedReference } from '../../fleet/forecast/overlay.ts';
 import {
@@ -9,6 +9,7 @@ import {
   isLeak,
   formatLines,
   formatNewPolicy,
+  listRecordedRequests,
   NO_RULES,
   toComparedPolicy,
   type PolicyComparison,
@@ -40,7 +41,7 @@ export function compareReferences(changes: readonly ChangedReference[]): Referen
     const { namespace, field, from, to } = first;
     const [before, after] = [resolveComparedPolicy(namespace, from), resolveComparedPolicy(namespace, to)];
     const compared = before && after && compare(before, after);
-    const requests = compared?.diff.requests ?? diffRequests(NO_RULES.policy, (after ?? NO_RULES).policy);
+    const requests = compared?.diff.requests ?? listRecordedRequests(after ?? NO_RULES);
     return { namespace, clusters: group.map(({ name }) => name), field, from, to, compared, after, requests };
   });
 }

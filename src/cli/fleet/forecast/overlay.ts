@@ -187,7 +187,12 @@ export function readDesiredPolicies(
 ): DesiredPolicy[] {
   const objects = listPolicyObjects(manifests);
   const hasObjects = objects.length > 0 || (manifests.deployments.size > 0 && names.length === 0);
+  // Without a plain policy among the objects, the files with a ClusterAuditPolicy need no second validation.
+  const known = new Set(
+    manifests.barePolicies.length > 0 ? [] : objects.map(({ checked }) => checked.source),
+  );
   const bare = inputs
+    .filter((input) => !known.has(input))
     .flatMap((input) => checkInput(input, { version: NEWEST_TESTED, isChosen: false }))
     .filter(({ name, path }) => name === undefined && (path === undefined || !hasObjects));
   const files = inputs.map(({ name }) => name).join(', ');
