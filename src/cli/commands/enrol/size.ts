@@ -1,0 +1,29 @@
+import { INPUT_LIMIT, MAX_INPUT_BYTES } from '../../input/files.ts';
+import { UsageError } from '../../io.ts';
+import { MANIFEST_NAME } from './build.ts';
+import type { Folder } from './folder.ts';
+import { KUSTOMIZATION, SHIPPING_FOLDER } from './layout.ts';
+
+/** Editing a file with its comments needs some hundred times the file's size in memory. */
+const MAX_FILE_BYTES = 1024 * 1024;
+
+/** Measures the files that `enrol` reads, before any of them is parsed. @throws UsageError */
+export function requireSmallFolder(folder: Folder): void {
+  const namespaces = folder.listFolders('namespaces').map((name) => `namespaces/${name}`);
+  const files = ['base', SHIPPING_FOLDER, ...namespaces]
+    .flatMap((path) => folder.listStored(path).map((name) => `${path}/${name}`))
+    .filter((path) => MANIFEST_NAME.test(path));
+  let totalBytes = 0;
+  for (const path of [KUSTOMIZATION, ...files]) {
+    const bytes = folder.measure(path);
+    if (bytes > MAX_FILE_BYTES)
+      throw new UsageError(
+        `${folder.locate(path)} is larger than ${MAX_FILE_BYTES / 1024 / 1024} MiB, so nothing was written. Split it, or use a new folder.`,
+      );
+    totalBytes += bytes;
+  }
+  if (totalBytes > MAX_INPUT_BYTES)
+    throw new UsageError(
+      `${folder.locate('.')} has more than ${INPUT_LIMIT} of manifests, so nothing was written. Use a new folder.`,
+    );
+}
