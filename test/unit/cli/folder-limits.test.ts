@@ -34,10 +34,10 @@ test.each(['kustomization.yaml', 'base/policy.yaml', 'namespaces/a/clusters.yaml
   },
 );
 
-test('enrol rejects a folder with more than 32 MiB of manifests', async () => {
-  for (let index = 0; index < 32; index += 1) files.write(`many/namespaces/n${index}/a.yaml`, pad(MIB));
+test('enrol rejects a folder with more than 8 MiB of manifests', async () => {
+  for (let index = 0; index < 8; index += 1) files.write(`many/namespaces/n${index}/a.yaml`, pad(MIB));
   expect((await enrol('many')).err).not.toContain('MiB');
   files.write('many/kustomization.yaml', pad(1));
   const { code, err } = await enrol('many');
-  expect([code, err]).toEqual([2, expect.stringContaining('more than 32 MiB')]);
+  expect([code, err]).toEqual([2, expect.stringContaining('more than 8 MiB')]);
 });
