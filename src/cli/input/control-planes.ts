@@ -1,5 +1,6 @@
 import { at, getString } from '../../api/json.ts';
 import { KUBEADM_CONTROL_PLANES } from '../../api/kinds.ts';
+import { CONTROL_PLANE_GROUP } from '../../api/names.ts';
 import { readCapiCluster, type CapiCluster } from '../../operator/plan/objects/capi-cluster.ts';
 import {
   hasInjectionLabel,
@@ -14,6 +15,13 @@ export interface InjectedCluster {
 
 export function isInjectedControlPlane(raw: unknown): boolean {
   return at(raw, 'kind') === KUBEADM_CONTROL_PLANES.kind && hasInjectionLabel(raw);
+}
+
+/** Returns the kind and name of each control plane, and of each template for one. */
+export function nameControlPlanes(objects: readonly unknown[]): string[] {
+  return objects
+    .filter((raw) => getString(raw, 'apiVersion')?.startsWith(`${CONTROL_PLANE_GROUP}/`))
+    .map((raw) => `${getString(raw, 'kind') ?? ''} ${getString(raw, 'metadata', 'name') ?? ''}`);
 }
 
 /**

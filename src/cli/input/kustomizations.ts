@@ -7,7 +7,7 @@ import { UsageError } from '../io.ts';
 import { splitLines } from '../output/problems.ts';
 import { identifyFile, readInput, type Input } from './files.ts';
 
-const FILE_NAMES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
+export const FILE_NAMES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 const FLUX_GROUP = 'kustomize.toolkit.fluxcd.io/';
 /** The patch fields, in the order in which kustomize applies them. */
 const PATCH_FIELDS = ['patchesStrategicMerge', 'patches', 'patchesJson6902'] as const;

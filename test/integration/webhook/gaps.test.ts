@@ -110,8 +110,11 @@ test("diff -f predicts the webhook's answer, in the same words", async () => {
   const args = ['--webhook-bind-address=:9443'];
   const template = { metadata: { labels }, spec: { containers: [{ name: 'manager', image: 'a', args }] } };
   const diff = (manifest: object) =>
-    runOn(stage.kubeconfig, ['diff', '-n', 'default', '-f', '-'], { stdin: JSON.stringify(manifest) });
-  expect((await diff(policyManifest('v2', dropIn('ci')))).err).toMatch(/if\swebhook.lint.enforce\sis\son/);
+    runOn(stage.kubeconfig, ['diff', '-n', 'default', '-f', '-', '--fail-on', 'denial'], {
+      stdin: JSON.stringify(manifest),
+    });
+  const unsure = await diff(policyManifest('v2', dropIn('ci')));
+  expect([unsure.code, unsure.err]).toEqual([2, expect.stringMatching(/if\swebhook.lint.enforce\sis\son/)]);
   await stage.api.create(deployments('audit-policy-system'), {
     metadata: { name: 'audit-policy-operator', labels },
     spec: { selector: { matchLabels: labels }, template },
@@ -132,7 +135,8 @@ test("diff -f predicts the webhook's answer, in the same words", async () => {
     const answer = await stage.api
       .apply(auditPolicies('default', name), manifest, { fieldManager: 'test', force: true, dryRun: true })
       .then(() => '', String);
-    const { out } = await diff(manifest);
+    const { code, out } = await diff(manifest);
+    expect(code).toBe(isDenied ? 1 : 0);
     const [, predicted] =
       /will deny this change: (.*?) (?:Policy undone .*)?1 policy: 1 rejected/.exec(
         out.replaceAll(/\s+/g, ' '),

@@ -221,6 +221,15 @@ describe('leaks', () => {
     expect(formatRequestChanges(side(['pods']), side(['pods']))).toEqual([]);
   });
 
+  test.each(['denial', 'stall', 'untested', 'leak,untested', 'leak,', 'stal'])(
+    '--fail-on %s never passes for two files',
+    async (causes) => {
+      const file = 'examples/reordered/before.yaml';
+      const { code, err } = await run(['diff', file, file, '--fail-on', causes]);
+      expect([code, err]).toEqual([2, expect.stringContaining('--fail-on')]);
+    },
+  );
+
   test('--fail-on leak exits with 1 for a leak, 0 for other differences and 2 for errors', async () => {
     const runFailOnLeak = async (...files: string[]) => (await diff(...files, '--fail-on', 'leak')).code;
     expect(await runFailOnLeak(safe, moved)).toBe(1);

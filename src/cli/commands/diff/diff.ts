@@ -1,5 +1,4 @@
 import { Option, type Command } from 'commander';
-import type { RequestChanges } from '../../../analysis/diff/changes.ts';
 import { count } from '../../../text/format.ts';
 import type { KubernetesVersion } from '../../../policy/kubernetes-version.ts';
 import { addConnectionOptions, type ConnectionOptions } from '../../fleet/read/session.ts';
@@ -17,9 +16,16 @@ import { resolveRunningPolicy } from '../../input/running-policy.ts';
 import { EXIT, UsageError, type ExitCode, type Finish, type Io } from '../../io.ts';
 import { formatProblems } from '../../output/problems.ts';
 import { toJson } from '../../output/terminal.ts';
-import { compare, comparisonToJson, formatComparison, isLeak, toComparedPolicy } from './comparison.ts';
-import { diffFleet, isDifferent } from './fleet.ts';
+import { compare, comparisonToJson, formatComparison, toComparedPolicy } from './comparison.ts';
+import { diffFleet } from './fleet.ts';
 import { fleetDiffToJson, formatFleetDiff } from './fleet-output.ts';
+import {
+  checkComparison,
+  checkForecast,
+  createFailOnOption,
+  requireOfflineCauses,
+  type FailureCause,
+} from './gate.ts';
 
 interface Options extends ConnectionOptions, AssumedVersionOption {
   filename?: string[];
@@ -28,9 +34,11 @@ interface Options extends ConnectionOptions, AssumedVersionOption {
   all?: boolean;
   allNamespaces?: boolean;
   kubernetesVersion?: KubernetesVersion;
-  failOn: 'difference' | 'leak';
+  failOn?: FailureCause[];
   output: 'text' | 'json';
 }
+
+const DEFAULT_CAUSES: readonly FailureCause[] = ['difference'];
 
 const help = (name: string) => `
 Examples:
@@ -38,7 +46,7 @@ Examples:
   $ git show HEAD:policy.yaml | ${name} diff - policy.yaml
   $ ${name} diff -f policies/ --all --fail-on leak
   $ ${name} diff -f policy.yaml -n fleet baseline
-  $ ${name} diff -k audit
+  $ ${name} diff -k audit --fail-on denial,stall,untested
 
 Lists the rules that were added, removed, moved or changed, and the requests
 that are recorded differently. The worst consequences come first: the policy
@@ -58,10 +66,12 @@ the assumed version, come from its Deployment if you can read it. The command is
 read-only. It also shows a changed soak time, canary wave or wave, and warns
 about a missing namespace. Use -k for files that kustomize builds. -k also names
 the clusters that use the folder's policy but are missing from the folder.
+Each file, and the output of kustomize, may have 32 MiB.
 Exit code: 0 the policies are equivalent, 1 they differ, or with -f a cluster
 would be updated or the API server would reject an edit, 2 usage error, an
-invalid new policy, or the management cluster cannot be read. With --fail-on
-leak, the exit code is 1 only for a leak.`;
+invalid new policy, or the management cluster cannot be read. With --fail-on,
+only the listed results give 1. A leak records secrets or tokens. denial, stall
+and untested need -f or -k, and give 2 if the forecast is incomplete.`;
 
 export function addDiff(program: Command, io: Io, finish: Finish): void {
   addAssumedVersionOption(
@@ -92,14 +102,7 @@ export function addDiff(program: Command, io: Io, finish: Finish): void {
         .addOption(new Option('-A, --all-namespaces', 'the same as --all').implies({ all: true })),
     ),
   )
-    .addOption(
-      new Option(
-        '--fail-on <change>',
-        'exit with 1 on any difference, or only on a leak of secrets or tokens',
-      )
-        .choices(['difference', 'leak'])
-        .default('difference'),
-    )
+    .addOption(createFailOnOption())
     .addOption(createVersionOption('check the two files for this version'))
     .addOption(createOutputOption())
     .addHelpText('after', help(io.programName))
@@ -113,6 +116,8 @@ export function addDiff(program: Command, io: Io, finish: Finish): void {
 }
 
 async function diffFiles(paths: readonly string[], options: Options, io: Io): Promise<ExitCode> {
+  const { failOn = DEFAULT_CAUSES } = options;
+  requireOfflineCauses(failOn);
   const [before, after] = await readPolicyPair(paths, options, io);
   const old = resolveRunningPolicy(before, io) && toComparedPolicy(before);
   const now = after.accepted && toComparedPolicy(after);
@@ -123,17 +128,7 @@ async function diffFiles(paths: readonly string[], options: Options, io: Io): Pr
       ? toJson(comparisonToJson(compared))
       : formatComparison(compared, { width: Infinity }),
   );
-  if (options.failOn === 'leak') return checkLeaks([compared.diff.requests]);
-  return compared.diff.isSame ? EXIT.ok : EXIT.problems;
-}
-
-/** @throws UsageError if no credential leak was found but the comparison was too incomplete to rule one out */
-function checkLeaks(compared: readonly RequestChanges[]): ExitCode {
-  if (compared.some(({ changes }) => changes.some(isLeak))) return EXIT.problems;
-  if (compared.every(({ undecided }) => undecided.length === 0)) return EXIT.ok;
-  throw new UsageError(
-    '--fail-on leak: the policies are too large to rule out a leak. Check the new one with lint.',
-  );
+  return checkComparison(failOn, !compared.diff.isSame, [compared.diff.requests]);
 }
 
 async function readPolicyPair(
@@ -168,9 +163,7 @@ async function diffAgainstFleet(names: readonly string[], options: Options, io: 
   const invalid = diff.invalid.map(({ checked }) => checked);
   if (invalid.length > 0) return reportProblems(invalid, io);
   io.out(options.output === 'json' ? toJson(fleetDiffToJson(diff)) : formatFleetDiff(diff));
-  if (options.failOn === 'leak')
-    return checkLeaks([...diff.policies, ...diff.references].map(({ requests }) => requests));
-  return isDifferent(diff) ? EXIT.problems : EXIT.ok;
+  return checkForecast(options.failOn ?? DEFAULT_CAUSES, diff, io);
 }
 
 function reportProblems(invalid: readonly CheckedPolicy[], io: Io): ExitCode {

@@ -8,11 +8,12 @@ import { readInputs, type Input } from '../../input/files.ts';
 import { buildKustomization } from '../../input/kustomize.ts';
 import { requireQuotedMetadata } from '../../input/unquoted.ts';
 import type { Io } from '../../io.ts';
+import { warnAboutIgnoredFiles } from './ignored.ts';
 
 interface DiffInputs {
   inputs: Input[];
-  /** Says that kustomize would apply something other than the inputs. */
-  warnings: string[];
+  /** Says that something other than the inputs would be applied. */
+  blindSpots: string[];
   /** Set for -k. */
   folder?: CommitOptions['folder'];
 }
@@ -33,7 +34,7 @@ export async function readDiffInputs(
       inputs.filter(({ isNamed, text }) => isNamed || RELEVANT_TEXT.test(text)),
     );
     const cause = 'kustomize builds these files, and -f ignores its namespaces, patches and other files';
-    return { inputs, warnings: builders.all.length > 0 ? [formatWarning(cause, builders)] : [] };
+    return { inputs, blindSpots: builders.all.length > 0 ? [formatWarning(cause, builders)] : [] };
   }
   const builders = await findFolderBuilders(kustomize);
   const isChanged = builders.all.some(
@@ -41,7 +42,10 @@ export async function readDiffInputs(
   );
   return {
     inputs,
-    warnings: isChanged ? [formatWarning('another kustomization changes this folder', builders)] : [],
+    blindSpots: [
+      ...(isChanged ? [formatWarning('another kustomization changes this folder', builders)] : []),
+      ...(await warnAboutIgnoredFiles(kustomize, io)),
+    ],
     folder: builders.all.length > 0 ? 'part' : 'whole',
   };
 }

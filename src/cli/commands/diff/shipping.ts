@@ -1,27 +1,61 @@
-import { readObjects } from '../../../analysis/embedded/objects.ts';
 import { at } from '../../../api/json.ts';
-import { CONFIG_MAPS } from '../../../api/kinds.ts';
-import { PROOF_NAMES, SHIPPING_PROOF } from '../../../api/shipping.ts';
+import { CONFIG_MAPS, RESOURCE_SETS } from '../../../api/kinds.ts';
+import { PROOF_NAMES, SHIPPING, SHIPPING_PROOF } from '../../../api/shipping.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
+import { listAll } from '../../../framework/kube/list-all.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import type { CommitForecast } from '../../fleet/forecast/commit.ts';
+import { isPrunedBy } from '../../fleet/forecast/pruning.ts';
+import { listNames } from '../../fleet/names.ts';
 import type { Session } from '../../fleet/read/session.ts';
 import type { Input } from '../../input/files.ts';
+import { readInputObjects } from '../../input/objects.ts';
 
 const nameProof = (configMap: unknown) => JSON.stringify(at(configMap, 'data') ?? '').match(PROOF_NAMES)?.[0];
 
+function findCopies(inputs: readonly Input[], kind: string, name: string): unknown[] {
+  return inputs
+    .flatMap(readInputObjects)
+    .map(({ value }) => value)
+    .filter((value) => at(value, 'kind') === kind && at(value, 'metadata', 'name') === name);
+}
+
 /** The forecast uses today's proofs, which new settings end. All namespaces of a folder share those settings, so one is compared. */
 export async function warnAboutShipping({ client }: Session, inputs: readonly Input[]): Promise<string[]> {
-  const documents = inputs.flatMap(({ text }) => text.split(/^---$/m));
-  const copies = documents.filter(
-    (text) => text.includes(`name: ${SHIPPING_PROOF}\n`) && text.search(PROOF_NAMES) >= 0,
-  );
-  const { value } = readObjects(copies[0] ?? '')[0] ?? {};
-  if (at(value, 'kind') !== CONFIG_MAPS.kind) return [];
+  const value = findCopies(inputs, CONFIG_MAPS.kind, SHIPPING_PROOF).find(nameProof);
+  if (value === undefined) return [];
   const live = await client.find(CONFIG_MAPS, readObjectMeta(value)).catch((error: unknown) => {
     if (!isKubeError(error, 'Forbidden')) throw error;
   });
   if (live === undefined || nameProof(live) === nameProof(value)) return [];
   return [
     "These files change the shipper's address, image or log folders. Every shipper restarts, and an edit waits as LogNotShipped until its cluster has shipped again, which this forecast does not show.",
+  ];
+}
+
+/** Warns about the clusters that stay, but whose namespace would lose its ClusterResourceSet. */
+export async function warnAboutPrunedShipping(
+  { client }: Session,
+  inputs: readonly Input[],
+  { clusters, pruner }: Pick<CommitForecast, 'clusters' | 'pruner'>,
+): Promise<string[]> {
+  if (pruner === undefined) return [];
+  const kept = new Set(
+    findCopies(inputs, RESOURCE_SETS.kind, SHIPPING).map((set) => readObjectMeta(set).namespace),
+  );
+  const exposed = clusters.filter(({ namespace }) => !kept.has(namespace));
+  if (exposed.length === 0) return [];
+  const scope = { fieldSelector: `metadata.name=${SHIPPING}` };
+  const sets = await listAll(client, RESOURCE_SETS, scope, (raw) => raw).catch((error: unknown) => {
+    if (!isKubeError(error, 'Forbidden', 'NotFound')) throw error;
+    return [];
+  });
+  const pruned = new Set(
+    sets.filter((set) => isPrunedBy(pruner, set)).map((set) => readObjectMeta(set).namespace),
+  );
+  const affected = exposed.filter(({ namespace }) => pruned.has(namespace));
+  if (affected.length === 0) return [];
+  return [
+    `The forecast is incomplete, because this commit prunes ClusterResourceSet "${SHIPPING}", which ships the logs of ${listNames(affected, true)}. Their shippers keep running, but their edits then wait as LogNotShipped. To keep shipping, list "../../shipping" in the namespace's kustomization again.`,
   ];
 }

@@ -7,6 +7,7 @@ import type { Fleet } from '../read/read-fleet.ts';
 import type { AssumedVersionOption } from '../../input/options.ts';
 import { warnAboutOrder } from './skipped-waves.ts';
 import { forecastProof } from './proof.ts';
+import { createUntestedCheck } from './untested.ts';
 
 export type SettingsByNamespace = ReadonlyMap<string, OperatorSettings>;
 
@@ -42,7 +43,13 @@ export async function forecastClusters(
     const ordered = impacts.filter(({ impact }) => followsWaves(impact)).map(({ observed }) => observed);
     const { proofs, warnings: stalls } = forecastProof(ordered, forecast);
     const unguarded = ordered.filter((each) => !isAfterCanaryWave(each));
-    for (const { impact, key } of impacts) clusters.push({ ...impact, proof: proofs.get(key) });
+    const isUntested = createUntestedCheck(forecast, isAfterCanaryWave);
+    for (const { impact, key, observed } of impacts)
+      clusters.push({
+        ...impact,
+        proof: proofs.get(key),
+        ...(isUntested(observed, impact) && { isUntested: true }),
+      });
     warnings.push(...stalls, ...warnAboutOrder(unguarded, forecast));
   }
   return { clusters, settings, warnings };

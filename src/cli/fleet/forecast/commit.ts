@@ -12,7 +12,9 @@ import { readFleet, type Fleet } from '../read/read-fleet.ts';
 import type { Session } from '../read/session.ts';
 import { addNewTargets } from './added-targets.ts';
 import { AdmissionForecast } from './admission.ts';
+import { listAssumptions, warnAboutControlPlanes } from './blind-spots.ts';
 import { forecastClusters, type SettingsByNamespace } from './clusters.ts';
+import { forecastFlux, type FluxForecast } from './flux.ts';
 import type { EditImpact } from './forecast.ts';
 import { LiveObjects } from './live-objects.ts';
 import { findMissingClusters, warnAboutMissingClusters, type MissingCluster } from './missing-clusters.ts';
@@ -30,6 +32,8 @@ export interface CommitOptions extends AssumedVersionOption {
   isPartial?: boolean;
   /** Set for a built folder. A `part` is included by another kustomization, which may have more objects. */
   folder?: 'whole' | 'part' | undefined;
+  /** The files and folders from which the inputs come. */
+  paths?: readonly string[];
 }
 
 /** The input files, and the fleet that they would be applied to. */
@@ -58,6 +62,14 @@ export interface CommitForecast {
   unprunedClusters?: readonly EditImpact[];
   /** Says where the order of the waves would not hold, or would stop the rollout. */
   warnings?: readonly string[];
+  /** Says why the API server would reject an object, apart from the policies in `rejected`. */
+  denials?: readonly string[];
+  /** Says why the commit can do something other than the forecast shows. */
+  blindSpots?: readonly string[];
+  /** Names what the forecast could not read, and has replaced with an assumption. */
+  assumptions?: readonly string[];
+  /** The tool that deletes what leaves the folder, as `isPrunedBy` takes it. */
+  pruner?: string | undefined;
   /** The kinds without which `clusters` had to stay empty. */
   unreadable?: readonly string[];
 }
@@ -86,12 +98,19 @@ export async function readCommit(
 export async function forecastCommit(commit: Commit, io: Pick<Io, 'err'>): Promise<CommitForecast> {
   const { desired, fleet, live, manifests, options } = commit;
   if (!fleet.canObserve)
-    return { rejected: new Map(), moved: [], clusters: [], unreadable: fleet.unreadable };
+    return {
+      rejected: new Map(),
+      moved: [],
+      clusters: [],
+      unreadable: fleet.unreadable,
+      assumptions: fleet.unreadable,
+    };
   const operators = await findReadableOperators(fleet.session);
   const before = fleet.observeAllCached();
   const { affected, changed, ...applied } = await applyCommit(commit, operators, io);
   const { moved, settingChanges } = applied;
-  const { missingClusters, pruned, pruner } = await forecastPruning(commit);
+  const flux = await forecastFlux(commit);
+  const { isUncertain, missingClusters, pruned, pruner } = await forecastPruning(commit, flux);
   const unpruned = await forecastClusters(fleet, operators, affected, { changed }, options);
   const forecast =
     pruned.size === 0
@@ -100,7 +119,6 @@ export async function forecastCommit(commit: Commit, io: Pick<Io, 'err'>): Promi
   const getScope = (namespace: string) => findRolloutScope(operators, namespace);
   const isReordered = moved.length + settingChanges.length + pruned.size > 0;
   const warnings = new Set([
-    ...warnAboutPrunedPolicies(live, manifests, pruner),
     ...warnAboutMissingClusters(missingClusters),
     ...desired.flatMap(({ key }) => live.policyWarnings.get(key) ?? []),
     ...(isReordered
@@ -112,6 +130,14 @@ export async function forecastCommit(commit: Commit, io: Pick<Io, 'err'>): Promi
     ...applied,
     ...forecast,
     warnings: [...warnings],
+    denials: [...applied.denials, ...warnAboutPrunedPolicies(live, manifests, pruner)],
+    blindSpots: [...(flux?.blindSpots ?? []), ...warnAboutControlPlanes(manifests)],
+    assumptions: [
+      ...listAssumptions(commit, operators, forecast.clusters),
+      ...(flux?.isHidden ? ["Flux's Kustomizations"] : []),
+      ...(isUncertain ? ['the other folders that are applied with this folder'] : []),
+    ],
+    pruner,
     missingClusters,
     unprunedClusters: unpruned.clusters,
   };
@@ -132,6 +158,7 @@ async function applyCommit(
   const waveChanges = files
     .filter(({ auditPolicy }) => isSelected(options, auditPolicy))
     .flatMap((file) => compareWaves(deployments.get(file.key), file));
+  const denials = files.flatMap((file) => admission.findWindowDenial(file) ?? []);
   const deployed = desired.map(({ key }) => policies.get(key));
   // Apply even the policies that were not selected, because a cluster can switch from a selected policy to one of them.
   const { changed, rejected, references, ...overlay } = applyOverlay(
@@ -164,21 +191,26 @@ async function applyCommit(
     ),
     ...waveChanges,
   ];
-  return { affected, changed, moved, reconfigured, rejected, settingChanges };
+  return { affected, changed, denials, moved, reconfigured, rejected, settingChanges };
 }
 
-async function forecastPruning({ fleet, live, manifests, options }: Commit) {
+async function forecastPruning({ fleet, live, manifests, options }: Commit, flux: FluxForecast | undefined) {
   // The folder's last other namespace may be what is missing.
   if (options.folder && options.namespace === undefined && fleet.namespace !== undefined)
     await live.addAllNamespaces(fleet.session.client);
-  const pruner = options.folder === 'whole' ? findPruner(live, manifests) : undefined;
+  const owner = options.folder && flux?.pruning !== 'off' ? findPruner(live, manifests) : undefined;
+  const pruner = options.folder === 'whole' && flux?.pruning !== 'unknown' ? owner : undefined;
+  // A cluster that is missing from one part may be in another part.
+  const isUncertain =
+    owner !== pruner &&
+    findMissingClusters(live, manifests, owner).some(({ outcome }) => outcome === 'pruned');
   const missingClusters = options.folder ? findMissingClusters(live, manifests, pruner) : [];
   const pruned = new Set(
     missingClusters.flatMap(({ name, namespace, outcome }) =>
       outcome === 'pruned' ? `${namespace}/${name}` : [],
     ),
   );
-  return { missingClusters, pruned, pruner };
+  return { isUncertain, missingClusters, pruned, pruner };
 }
 
 function isSelected({ names }: CommitOptions, name: string | undefined): boolean {

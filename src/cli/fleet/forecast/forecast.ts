@@ -165,6 +165,8 @@ export interface EditImpact extends ClusterImpact {
   logLoss?: LogLoss | undefined;
   /** Set if the cluster needs proof from its policy's canary wave. */
   proof?: ProofForecast | undefined;
+  /** Set if the cluster would get a revision that staging has not tested first. */
+  isUntested?: true;
 }
 
 export interface ProofForecast {
