@@ -6,6 +6,7 @@ import { type Management, until } from './management.ts';
 import { CONTROL_PLANES, SimulatedKubeadm } from './simulated-kubeadm.ts';
 
 const QUICK_START = 'docs/quick-start/injection.md';
+const FLUX_OWNER = 'kustomize.toolkit.fluxcd.io/name';
 
 const locateCluster = (name: string) => `audit/namespaces/${name}/cluster-${name}.yaml`;
 
@@ -23,6 +24,7 @@ export async function runAuditFolder(m: Management): Promise<void> {
     holdAndRevert,
     retireNamespace,
     pruneAndRestore,
+    moveNamespace,
   ]) {
     console.log(step.name);
     await step(fleet);
@@ -172,4 +174,31 @@ async function pruneAndRestore(fleet: FolderFleet): Promise<void> {
   assert.match(await m.run('kubectl audit-policy status -A'), /Not enrolled/);
   repository.git('revert', '--no-commit', 'HEAD');
   await fleet.commit({});
+}
+
+/** No commit of the move may delete an object or update a cluster. */
+async function moveNamespace(fleet: FolderFleet): Promise<void> {
+  const { m, repository } = fleet;
+  const kustomization = repository.read('flux/audit.yaml');
+  const readOwners = () =>
+    m.run(`kubectl get clusterdeployments,clusterauditpolicies -n staging -L ${FLUX_OWNER} --no-headers`);
+  repository.edit('flux/audit.yaml', 'prune: true', 'prune: false');
+  await fleet.commit({});
+
+  await m.run(
+    `cd ${repository.dir}; mkdir -p pci/namespaces; cp -r audit/base pci; mv audit/namespaces/staging pci/namespaces`,
+  );
+  repository.edit('audit/kustomization.yaml', '  - namespaces/staging\n', '');
+  repository.write('pci/kustomization.yaml', 'resources: [namespaces/staging]\n');
+  repository.write(
+    'flux/pci.yaml',
+    kustomization.replace('name: audit,', 'name: pci,').replace('./audit', './pci'),
+  );
+  assert.doesNotMatch(await m.run(`cd ${repository.dir}; kubectl audit-policy diff -k pci`), /stall|prunes/);
+  await fleet.commit({}, () => until(async () => assert.match(await readOwners(), /^(?:.* pci\n?){2}$/)));
+
+  repository.write('flux/audit.yaml', kustomization);
+  await fleet.commit({});
+  fleet.addRule('after-the-move');
+  await m.run(`cd ${repository.dir}; kubectl audit-policy diff -k audit --fail-on denial,stall,untested`);
 }
