@@ -1,7 +1,7 @@
 import { isObject } from '../../../api/json.ts';
 import { quoteShellWord } from '../../../text/escape.ts';
 import { formatList } from '../../../text/format.ts';
-import type { CommitOptions } from '../../fleet/forecast/commit.ts';
+import type { CommitOptions } from '../../fleet/forecast/read-commit.ts';
 import { MAX_NAMES } from '../../fleet/names.ts';
 import { findFileBuilders, findFolderBuilders, type Builders } from '../../input/builders.ts';
 import { readInputs, type Input } from '../../input/files.ts';

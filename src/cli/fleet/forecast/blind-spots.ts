@@ -3,7 +3,7 @@ import { formatList } from '../../../text/format.ts';
 import type { Manifests } from '../../input/manifests.ts';
 import { MAX_NAMES } from '../names.ts';
 import type { OperatorDeployment } from '../read/operator-deployment.ts';
-import type { Commit } from './commit.ts';
+import type { Commit } from './read-commit.ts';
 import type { EditImpact } from './forecast.ts';
 
 export function warnAboutControlPlanes({ controlPlanes }: Manifests): string[] {

@@ -1,51 +1,23 @@
 import type { ClusterDeployment } from '../../../operator/plan/objects/cluster-deployment.ts';
 import { count } from '../../../text/format.ts';
-import type { Input } from '../../input/files.ts';
 import { readManifests, type Manifests } from '../../input/manifests.ts';
-import type { AssumedVersionOption } from '../../input/options.ts';
-import { UsageError, type Io } from '../../io.ts';
+import type { Io } from '../../io.ts';
 import { printableLine } from '../../output/terminal.ts';
 import type { OperatorDeployment } from '../read/operator-deployment.ts';
 import { findRolloutScope } from '../read/operator-settings.ts';
 import { findReadableOperators } from '../read/operator.ts';
-import { readFleet, type Fleet } from '../read/read-fleet.ts';
-import type { Session } from '../read/session.ts';
 import { addNewTargets } from './added-targets.ts';
 import { AdmissionForecast } from './admission.ts';
 import { listAssumptions, warnAboutControlPlanes } from './blind-spots.ts';
 import { forecastClusters, type SettingsByNamespace } from './clusters.ts';
 import { forecastFlux, type FluxForecast } from './flux.ts';
 import type { EditImpact } from './forecast.ts';
-import { LiveObjects } from './live-objects.ts';
 import { findMissingClusters, warnAboutMissingClusters, type MissingCluster } from './missing-clusters.ts';
 import { warnAboutNextEdit } from './next-edit.ts';
 import { applyOverlay, readDesiredPolicies, type ChangedReference, type DesiredPolicy } from './overlay.ts';
 import { findPruner, warnAboutPrunedPolicies } from './pruning.ts';
+import { isSelected, type Commit } from './read-commit.ts';
 import { comparePolicySettings, compareWaves, type SettingChange } from './setting-changes.ts';
-
-export interface CommitOptions extends AssumedVersionOption {
-  namespace?: string;
-  all?: boolean;
-  /** The policies to compare. Empty for all. */
-  names: readonly string[];
-  /** Compares the policies even if the user cannot read their clusters. */
-  isPartial?: boolean;
-  /** Set for a built folder. A `part` is included by another kustomization, which may have more objects. */
-  folder?: 'whole' | 'part' | undefined;
-  /** The files and folders from which the inputs come. */
-  paths?: readonly string[];
-}
-
-/** The input files, and the fleet that they would be applied to. */
-export interface Commit {
-  inputs: readonly Input[];
-  options: CommitOptions;
-  manifests: Manifests;
-  /** The selected policies. */
-  desired: readonly DesiredPolicy[];
-  fleet: Fleet;
-  live: LiveObjects;
-}
 
 export interface CommitForecast {
   /** Why the API server would reject the update of a policy, by key. */
@@ -72,26 +44,6 @@ export interface CommitForecast {
   pruner?: string | undefined;
   /** The kinds without which `clusters` had to stay empty. */
   unreadable?: readonly string[];
-}
-
-/** Reads the fleet that the input files concern, unless one of their selected policies is invalid. */
-export async function readCommit(
-  session: Session,
-  inputs: readonly Input[],
-  options: CommitOptions,
-): Promise<Commit | { invalid: DesiredPolicy[] }> {
-  const own = options.namespace ?? session.namespace;
-  const manifests = readManifests(inputs, own);
-  const desired = readDesiredPolicies(inputs, manifests, own, options.names).filter(({ name }) =>
-    isSelected(options, name),
-  );
-  if (options.all !== true) requireInScope(desired, options.namespace);
-  const invalid = desired.filter(({ checked }) => checked.accepted === undefined);
-  if (invalid.length > 0) return { invalid };
-  const live = new LiveObjects();
-  const fleet = await readScope(session, [...desired, ...manifests.deployments.values()], live, options);
-  requireInScope(desired, fleet.namespace);
-  return { inputs, options, manifests, desired, fleet, live };
 }
 
 /** Predicts what the operator would do after the commit. The fleet's cache then has the commit's objects instead of the deployed ones. */
@@ -213,10 +165,6 @@ async function forecastPruning({ fleet, live, manifests, options }: Commit, flux
   return { isUncertain, missingClusters, pruned, pruner };
 }
 
-function isSelected({ names }: CommitOptions, name: string | undefined): boolean {
-  return names.length === 0 || names.includes(name ?? '');
-}
-
 /** Returns the certain denials by key, and prints a note for each uncertain denial. */
 async function forecastDenials(
   admission: AdmissionForecast,
@@ -232,32 +180,6 @@ async function forecastDenials(
     else denials.set(policy.key, `${subject}: ${message}`);
   }
   return denials;
-}
-
-/** Without -n and --all, the objects decide which namespaces are read, as in `kubectl diff`. */
-async function readScope(
-  session: Session,
-  objects: readonly { namespace: string }[],
-  live: LiveObjects,
-  options: CommitOptions,
-): Promise<Fleet> {
-  const read = (namespace: string | undefined, isPartial = options.isPartial) =>
-    readFleet(session, { namespace, isReadOnly: true, isPartial, onObject: live.add });
-  if (options.all === true) return read(undefined);
-  if (options.namespace !== undefined) return read(options.namespace);
-  const namespaces = new Set(objects.map(({ namespace }) => namespace));
-  if (namespaces.size === 1) return read([...namespaces][0]);
-  const whole = await read(undefined, true);
-  // A tenant can compare only one namespace at a time.
-  return whole.canObserve ? whole : read(session.namespace);
-}
-
-function requireInScope(desired: readonly DesiredPolicy[], namespace: string | undefined): void {
-  const outside = desired.find((policy) => namespace !== undefined && policy.namespace !== namespace);
-  if (outside === undefined) return;
-  throw new UsageError(
-    `ClusterAuditPolicy ${outside.key} is not in namespace "${namespace ?? ''}". Use -n ${outside.namespace}, or --all.`,
-  );
 }
 
 /** Returns the ClusterDeployments in the given namespace, and prints a note if any others are skipped. */

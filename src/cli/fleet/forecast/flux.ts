@@ -8,7 +8,7 @@ import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
 import { formatList } from '../../../text/format.ts';
 import { createPathMatcher } from '../../input/repository.ts';
 import { isServed } from '../read/read-fleet.ts';
-import type { Commit } from './commit.ts';
+import type { Commit } from './read-commit.ts';
 
 /** What the Flux Kustomizations in the management cluster do with the input files. */
 export interface FluxForecast {
