@@ -1,4 +1,5 @@
 import { isKubeError } from './errors.ts';
+import { listAll } from './list-all.ts';
 import type { ListScope } from './list-page.ts';
 import { createListWatcher } from './list-watch.ts';
 import { collectionPath, type ObjectName, objectPath } from './resources.ts';
@@ -29,6 +30,9 @@ export interface CallOptions {
   readonly lowPriority?: boolean | undefined;
   readonly timeoutMs?: number | undefined;
 }
+
+/** The labels that an object must have. An undefined value matches any value. */
+export type Labels = Readonly<Record<string, string | undefined>>;
 
 export interface CreateOptions extends CallOptions {
   /** Runs the request through validation and admission without persisting the object. */
@@ -99,6 +103,18 @@ export class KubeClient {
       if (isKubeError(error, 'NotFound')) return undefined;
       throw error;
     }
+  }
+
+  listByLabels(
+    resource: Resource,
+    namespace: string,
+    labels: Labels,
+    options: CallOptions = {},
+  ): Promise<unknown[]> {
+    const labelSelector = Object.entries(labels)
+      .map(([label, value]) => (value === undefined ? label : `${label}=${value}`))
+      .join();
+    return listAll(this, resource, { namespace, labelSelector }, (raw) => raw, options);
   }
 
   /**
