@@ -41,16 +41,15 @@ export async function selectPolicies(fleet: Fleet, selection: Selection): Promis
     selection.selector,
   );
   const policies = cache.policies.list().filter(isSelected(selection, keys)).sort(compareByKey);
-  const states: PolicyState[] = [];
-  for (const policy of policies)
-    states.push(
+  return Promise.all(
+    policies.map(async (policy) =>
       evaluatePolicyState(
         fleet,
         withSourceDelays(cache, policy),
         await fleet.observe(findPolicyClusters(cache, policy.key)),
       ),
-    );
-  return states;
+    ),
+  );
 }
 
 /** KCM's condition on the ClusterDeployment does not reflect the rollout, so the ClusterAuditReport's condition is used instead. */
