@@ -1,6 +1,7 @@
 import { getList, getString } from '../../../api/json.ts';
 import * as kinds from '../../../api/kinds.ts';
 import { parseConfigMapName, isObjectName } from '../../../api/names.ts';
+import { BatchingClient } from '../../../framework/kube/batching-client.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
@@ -28,7 +29,9 @@ import { withRecordedInjection } from './hidden-injection.ts';
 import type { Session } from './session.ts';
 import { readPolicySources } from './policy-sources.ts';
 
-const CONCURRENCY = 32;
+/** A list replaces the reads of single clusters if it saves this many requests, and if this share of its objects is needed. */
+const MIN_READS_PER_LIST = 10;
+const MIN_SHARE_PER_LIST = 0.1;
 const NEVER_ABORTED = new AbortController().signal;
 
 export interface FleetOptions {
@@ -66,13 +69,18 @@ class Fleet {
   areControlPlanesHidden = false;
   /** The ConfigMaps that were fetched by name, keyed by ClusterDeployment. The cache only holds ConfigMaps with the operator's label. */
   readonly #lookups = new Map<string, Promise<PolicyConfigMap | undefined>>();
+  readonly #client: KubeClient;
   readonly #controlPlanes: ControlPlaneReader;
 
   constructor(session: Session, namespace: string | undefined) {
     this.session = session;
     this.namespace = namespace;
     const { cache } = this;
-    this.#controlPlanes = new ControlPlaneReader({ client: session.client, cache });
+    this.#client = new BatchingClient(
+      session.client,
+      (reads) => reads >= Math.max(MIN_READS_PER_LIST, cache.deployments.size * MIN_SHARE_PER_LIST),
+    );
+    this.#controlPlanes = new ControlPlaneReader({ client: this.#client, cache });
     // KCM's ConfigMap is not watched, so it is fetched again whenever another object of the same cluster changes.
     for (const store of [cache.deployments, cache.targets, cache.reports])
       store.subscribe(({ key }) => this.#lookups.delete(key));
@@ -90,14 +98,12 @@ class Fleet {
 
   /**
    * Reads everything needed to evaluate the given clusters, preserving their order. Keys without a ClusterDeployment are skipped.
+   * Simultaneous calls share their requests.
    * @param withNodes also reads the nodes of clusters whose rollout is already verified, and the proof of shipping
    * @throws KubeError
    */
   async observe(keys: readonly string[], { withNodes = false } = {}): Promise<ObservedCluster[]> {
-    const observations: (ObservedCluster | undefined)[] = [];
-    await forEachLimit(keys.entries(), CONCURRENCY, async ([index, key]) => {
-      observations[index] = await this.#observeCluster(key, withNodes);
-    });
+    const observations = await Promise.all(keys.map((key) => this.#observeCluster(key, withNodes)));
     return observations.filter((observation) => observation !== undefined);
   }
 
@@ -151,7 +157,7 @@ class Fleet {
   async #addConfigMap(observed: Observed): Promise<Observed> {
     if (observed.configMap !== undefined || !needsConfigMap(observed)) return observed;
     const { key } = observed.deployment;
-    const lookup = this.#lookups.get(key) ?? lookUpConfigMap(this.session.client, observed, NEVER_ABORTED);
+    const lookup = this.#lookups.get(key) ?? lookUpConfigMap(this.#client, observed, NEVER_ABORTED);
     this.#lookups.set(key, lookup);
     try {
       const configMap = await lookup;
