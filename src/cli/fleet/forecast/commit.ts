@@ -104,7 +104,7 @@ async function applyCommit(
   const { deployments, policies } = fleet.cache;
   const own = options.namespace ?? fleet.session.namespace;
   const merged = readManifests(inputs, own, live.merge);
-  const applied = readDesiredPolicies(inputs, merged, own, options.names);
+  const applied = readDesiredPolicies(inputs, merged, own, options.names, options.namespaces);
   const admission = new AdmissionForecast(fleet, operators);
   const files = selectDeployments(merged, fleet.namespace, io).map((each) => admission.fillInDefault(each));
   const waveChanges = files

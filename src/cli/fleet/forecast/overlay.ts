@@ -177,6 +177,7 @@ export interface DesiredPolicy {
  * Returns every ClusterAuditPolicy in the files. A plain policy file is treated as an edit of the single policy in `names`.
  * @param namespace the namespace to use for a plain policy file
  * @param names the policies that the files must contain
+ * @param namespaces all namespaces in which a plain policy file edits the policy
  * @throws UsageError if the files contain no policy or ClusterDeployment, if a plain policy file has no name, or if a name is not found
  */
 export function readDesiredPolicies(
@@ -184,6 +185,7 @@ export function readDesiredPolicies(
   manifests: Manifests,
   namespace: string,
   names: readonly string[],
+  namespaces: readonly string[] = [namespace],
 ): DesiredPolicy[] {
   const objects = listPolicyObjects(manifests);
   const hasObjects = objects.length > 0 || (manifests.deployments.size > 0 && names.length === 0);
@@ -199,7 +201,8 @@ export function readDesiredPolicies(
   if (!hasObjects && bare.length === 0)
     throw new UsageError(`${files}: no audit policy found (kind ClusterAuditPolicy or Policy).`);
   const [only] = bare;
-  if (only !== undefined) return [fromPolicyFile(only, bare.length + objects.length, namespace, names)];
+  if (only !== undefined)
+    return namespaces.map((each) => fromPolicyFile(only, bare.length + objects.length, each, names));
   const missing = names.find((name) => !objects.some((object) => object.name === name));
   if (missing !== undefined) throw new UsageError(`${files}: no ClusterAuditPolicy "${missing}" found.`);
   return objects;

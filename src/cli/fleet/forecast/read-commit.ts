@@ -10,6 +10,8 @@ import { readDesiredPolicies, type DesiredPolicy } from './overlay.ts';
 export interface CommitOptions extends AssumedVersionOption {
   namespace?: string;
   all?: boolean;
+  /** With `all`, the namespaces in which a plain policy file edits the policy. */
+  namespaces?: readonly string[];
   /** The policies to compare. Empty for all. */
   names: readonly string[];
   /** Compares the policies even if the user cannot read their clusters. */
@@ -39,8 +41,8 @@ export async function readCommit(
 ): Promise<Commit | { invalid: DesiredPolicy[] }> {
   const own = options.namespace ?? session.namespace;
   const manifests = readManifests(inputs, own);
-  const desired = readDesiredPolicies(inputs, manifests, own, options.names).filter(({ name }) =>
-    isSelected(options, name),
+  const desired = readDesiredPolicies(inputs, manifests, own, options.names, options.namespaces).filter(
+    ({ name }) => isSelected(options, name),
   );
   if (options.all !== true) requireInScope(desired, options.namespace);
   const invalid = desired.filter(({ checked }) => checked.accepted === undefined);
