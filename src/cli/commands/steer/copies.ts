@@ -3,7 +3,7 @@ import { LABEL_KCM_MANAGED } from '../../../api/names.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { getSourceKey } from '../../../operator/controllers/policy/copies.ts';
-import { getPropagation, readClusterAuditPolicy } from '../../../operator/plan/objects/audit-policy.ts';
+import { getPropagation, type ClusterAuditPolicy } from '../../../operator/plan/objects/audit-policy.ts';
 import { inheritDelays } from '../../../operator/plan/objects/distribution.ts';
 import { describeHold } from '../../../operator/plan/reports/cluster/messages.ts';
 import { listNames } from '../../fleet/names.ts';
@@ -12,9 +12,14 @@ import { UsageError, type Io } from '../../io.ts';
 import { wrap } from '../../output/wrap.ts';
 import type { Subject } from './subject.ts';
 
+/** Reuses the content that the fleet has already validated. */
+export function readPolicy({ fleet, raw }: Subject): ClusterAuditPolicy {
+  return fleet.cache.readPolicy(raw);
+}
+
 /** Returns undefined if the policy is invalid. */
-export function getCurrentHash({ raw }: Subject): string | undefined {
-  return readClusterAuditPolicy(raw).content.accepted?.hash;
+export function getCurrentHash(subject: Subject): string | undefined {
+  return readPolicy(subject).content.accepted?.hash;
 }
 
 /** Names the other policies that have the same revision as one of the subjects. */
@@ -27,7 +32,7 @@ export async function warnAboutCopies(
   if (first === undefined) return;
   const { cache, session } = first.fleet;
   const policies = await listAll(session.client, CLUSTER_AUDIT_POLICIES, {}, (raw) =>
-    readClusterAuditPolicy(raw),
+    cache.readPolicy(raw),
   ).catch((error: unknown) => {
     if (!isKubeError(error)) throw error;
     io.err(
@@ -82,17 +87,27 @@ export async function mayBeDistributed({
   }
 }
 
-/** @throws UsageError if KCM has copied the subject from a policy that is on hold */
-export async function requireResumedSource(
-  { fleet: { cache, session }, raw, title }: Subject,
-  io: Io,
-): Promise<void> {
-  const copy = readClusterAuditPolicy(raw);
-  const key = getSourceKey(cache, copy);
-  if (key === undefined) return;
-  const sources = await readPolicySources(session.client, cache.kcmNamespace);
-  if (sources === undefined)
-    io.err(wrap(`note: a hold of its source "${key}", which you cannot read, still applies.`));
-  const policy = inheritDelays(copy, cache.kcmNamespace, sources?.get(key));
-  if (policy.copiedFrom?.isHeld) throw new UsageError(`${title}: still on hold. ${describeHold(policy)}`);
+/**
+ * Returns a check that throws a UsageError if KCM has copied a subject from a policy that is on hold. The sources are read once, for the
+ * first copy, so they must be resumed before it.
+ */
+export function createSourceCheck(): (subject: Subject, io: Io) => Promise<void> {
+  let reading: ReturnType<typeof readPolicySources> | undefined;
+  return async (subject, io) => {
+    const { cache, session } = subject.fleet;
+    const copy = readPolicy(subject);
+    const key = getSourceKey(cache, copy);
+    if (key === undefined) return;
+    const sources = await (reading ??= readPolicySources(session.client, cache.kcmNamespace).catch(
+      (error: unknown) => {
+        reading = undefined;
+        throw error;
+      },
+    ));
+    if (sources === undefined)
+      io.err(wrap(`note: a hold of its source "${key}", which you cannot read, still applies.`));
+    const policy = inheritDelays(copy, cache.kcmNamespace, sources?.get(key));
+    if (policy.copiedFrom?.isHeld)
+      throw new UsageError(`${subject.title}: still on hold. ${describeHold(policy)}`);
+  };
 }
