@@ -1,5 +1,5 @@
 import { pipeline } from 'node:stream';
-import { createGunzip, createZstdDecompress } from 'node:zlib';
+import { createGunzip, createZstdDecompress, gunzipSync, type Gunzip } from 'node:zlib';
 import { getString } from '../../api/json.ts';
 
 /** With larger chunks, more objects survive each garbage collection, and V8 grows its heap. */
@@ -25,8 +25,15 @@ export class DecompressionError extends Error {
   }
 }
 
-/** Decompresses a log whose first bytes are those of gzip or zstd. Binary data with such a file extension is damaged in those bytes. */
-export async function* decompress(source: AsyncGenerator<Buffer>, path: string): AsyncGenerator<Buffer> {
+/**
+ * Decompresses a log whose first bytes are those of gzip or zstd. Binary data with such a file extension is damaged in those bytes.
+ * @param size the size of the source, if it is known
+ */
+export async function* decompress(
+  source: AsyncGenerator<Buffer>,
+  path: string,
+  size?: number,
+): AsyncGenerator<Buffer> {
   let head = Buffer.alloc(0);
   for (let next; head.length < MAX_MAGIC_BYTES && (next = await source.next()).done !== true;)
     head = Buffer.concat([head, next.value]);
@@ -34,14 +41,30 @@ export async function* decompress(source: AsyncGenerator<Buffer>, path: string):
   const format =
     FORMATS.find(({ magic }) => magic.startsWith(head.toString('hex', 0, magic.length / 2))) ??
     FORMATS.find(({ extension }) => path.endsWith(extension) && head.includes(0));
+  const whole = format?.tool === 'gzip' && head.length === size ? gunzipWhole(head) : undefined;
   async function* readAll(): AsyncGenerator<Buffer> {
     yield head;
     yield* source;
   }
   try {
-    yield* format === undefined ? readAll() : decode(readAll(), format);
+    if (whole !== undefined) yield whole;
+    else yield* format === undefined ? readAll() : decode(readAll(), format);
   } finally {
     await source.return(undefined);
+  }
+}
+
+/** Saves the stream for a small file. Returns undefined if the data is large or damaged, because only a stream can read a part of it. */
+function gunzipWhole(data: Buffer): Buffer | undefined {
+  try {
+    // The types of Node.js ignore the option `info`.
+    const { buffer, engine } = gunzipSync(data, { info: true, maxOutputLength: CHUNK_BYTES }) as unknown as {
+      buffer: Buffer;
+      engine: Gunzip;
+    };
+    return engine.bytesWritten === data.length ? buffer : undefined;
+  } catch {
+    return undefined;
   }
 }
 

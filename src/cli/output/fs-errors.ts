@@ -3,7 +3,7 @@ import { UsageError } from '../io.ts';
 import { printableLine } from './terminal.ts';
 
 /** Runs a file system operation and converts any error into a UsageError that includes the path. */
-export async function accessPath<T>(path: string, action: () => Promise<T>): Promise<T> {
+export async function accessPath<T>(path: string, action: () => T | Promise<T>): Promise<T> {
   try {
     return await action();
   } catch (error) {
