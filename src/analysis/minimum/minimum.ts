@@ -53,9 +53,16 @@ const MAX_BYTES = 64 * 1024;
 /** Parses one ConfigMap key the way the webhook does. Returns the minimum policy, or the reason why the key is ignored. */
 export function readMinimumKey(key: string, text: string): Minimum | string {
   if (!MINIMUM_KEYS.some((known) => known === key)) return 'only the keys "warn" and "refuse" are read';
-  if (Buffer.byteLength(text) > MAX_BYTES) return `it is larger than ${MAX_BYTES / 1024} KiB`;
+  const excess = describeExcess(text);
+  if (excess !== undefined) return excess;
   const { minimum, problems } = readMinimum(text);
   const error = problems.find(({ severity }) => severity === 'error');
   if (minimum === undefined) return error === undefined ? 'it is not a policy' : formatProblemLine(error);
-  return minimum.reasons.length > MAX_RULES ? `it has more than ${MAX_RULES} rules` : minimum;
+  return describeExcess(text, minimum) ?? minimum;
+}
+
+/** Returns the reason why a minimum is too large for the webhook. Without `minimum`, only the size of the text is checked. */
+export function describeExcess(text: string, minimum?: Minimum): string | undefined {
+  if (Buffer.byteLength(text) > MAX_BYTES) return `it is larger than ${MAX_BYTES / 1024} KiB`;
+  return minimum && minimum.reasons.length > MAX_RULES ? `it has more than ${MAX_RULES} rules` : undefined;
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readMinimumKey } from '../../../src/analysis/minimum/minimum.ts';
 import { readPolicyFile } from '../../../src/policy/content.ts';
 import { evaluate } from '../../../src/policy/evaluate.ts';
 import { parseRequest } from '../../../src/policy/request-path.ts';
@@ -163,4 +164,17 @@ test.each([
   const minimum = folder.write(`${name}.yaml`, (await run(['generate', name])).out);
   const { code, out } = await lint(minimum, ['-'], (await run(['generate', preset])).out);
   expect({ code, out }).toEqual({ code: 0, out: expect.not.stringContaining('AP056') as string });
+});
+
+test.each([
+  ['100 rules', `${HEAD}rules:\n${'- {level: Metadata, namespaces: [a]}\n'.repeat(100)}`, 0],
+  ['101 rules', `${HEAD}rules:\n${'- {level: Metadata, namespaces: [a]}\n'.repeat(101)}`, 2],
+  ['64 KiB', SHELLS.padEnd(64 * 1024, '#'), 0],
+  ['more than 64 KiB', SHELLS.padEnd(64 * 1024 + 1, '#'), 2],
+])('a minimum file of %s is rejected only if the webhook would ignore it', async (_, text, expected) => {
+  const { code } = await lint(folder.write('large.yaml', text), ['-'], `${HEAD}rules:\n- level: Metadata\n`);
+  expect([code, typeof readMinimumKey('refuse', text)]).toEqual([
+    expected,
+    expected === 0 ? 'object' : 'string',
+  ]);
 });
