@@ -37,6 +37,27 @@ test.each(['rule.yaml', 'whole.yaml'])(
   },
 );
 
+test('when --fix moves RequestReceived into the rules, an existing rule for RBAC bodies does not omit that stage', async () => {
+  const rbac = '- {level: Request, resources: [{group: rbac.authorization.k8s.io}]}\n';
+  const minimum = folder.write(
+    'apps.yaml',
+    `${HEAD}rules:\n- {level: Request, resources: [{group: apps}]}\n`,
+  );
+  const { out, policy, rules } = await repair(
+    minimum,
+    `${HEAD}omitStages: [RequestReceived]\nrules:\n${rbac}- level: Metadata\n`,
+  );
+  expect([policy, ...rules].map(({ omitStages = [] }) => omitStages)).toEqual([
+    [],
+    [],
+    [],
+    ['RequestReceived'],
+  ]);
+  expect((await run(['lint', '--kubernetes-version', '1.34', '-'], { stdin: out })).out).not.toContain(
+    'AP049',
+  );
+});
+
 test('a rule that --fix inserts still omits RequestReceived on Kubernetes 1.37 and later', async () => {
   const { policy, rules } = await repairCase('yaml-apply', 'whole.yaml', '--kubernetes-version', '1.37');
   expect([policy.omitStages, rules.length]).toEqual([['RequestReceived'], 2]);

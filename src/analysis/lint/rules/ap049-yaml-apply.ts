@@ -1,6 +1,7 @@
 import { compareVersions } from '../../../policy/kubernetes-version.ts';
+import type { Witness } from '../../request-space/space.ts';
 import { findWitness } from '../decisions.ts';
-import { ALL_PROFILES, type LintRule, type RawFinding } from '../rule.ts';
+import { ALL_PROFILES, type LintContext, type LintRule, type RawFinding } from '../rule.ts';
 import { RBAC_OBJECTS, recordsBodies, matchRequests } from '../sensitive.ts';
 
 const STAGE = 'RequestReceived';
@@ -14,6 +15,13 @@ const HINTS = {
   policy: `omit ${STAGE} in each rule instead, except in one for writes of rbac.authorization.k8s.io`,
   rule: `remove ${STAGE} here, or put a rule that keeps it before this one, for writes of rbac.authorization.k8s.io`,
 };
+
+/** Finds a server-side apply of an RBAC object whose body a rule records. Such a rule needs RequestReceived. */
+export function findRbacApply(context: LintContext, index: number): Witness | undefined {
+  return recordsBodies(context.rules[index]?.level ?? 'None')
+    ? findWitness(context, index, RBAC_PATCHES)
+    : undefined;
+}
 
 export const rule: LintRule = {
   id: 'AP049',
@@ -41,10 +49,10 @@ rules:
     const { policy, rules, version, hasExplicitVersion } = context;
     if (!hasExplicitVersion || compareVersions(version, YAML_APPLY_FIXED_IN) >= 0) return [];
     const policyIndex = policy.omitStages?.indexOf(STAGE) ?? -1;
-    const findings = rules.flatMap(({ level, omitStages = [] }, index): RawFinding[] => {
+    const findings = rules.flatMap(({ omitStages = [] }, index): RawFinding[] => {
       const ruleIndex = omitStages.indexOf(STAGE);
-      if (!recordsBodies(level) || Math.max(policyIndex, ruleIndex) < 0) return [];
-      const witness = findWitness(context, index, RBAC_PATCHES);
+      if (Math.max(policyIndex, ruleIndex) < 0) return [];
+      const witness = findRbacApply(context, index);
       if (witness === undefined) return [];
       const place =
         policyIndex < 0

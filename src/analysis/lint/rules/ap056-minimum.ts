@@ -7,7 +7,7 @@ import { checkMinimum, formatInventedNote, type Shortfall } from '../../minimum/
 import { appendItems, removeItems } from '../fix.ts';
 import { ALL_PROFILES, type LintContext, type LintRule, type RawFinding } from '../rule.ts';
 import { recordsBodies } from '../sensitive.ts';
-import { YAML_APPLY_FIXED_IN } from './ap049-yaml-apply.ts';
+import { findRbacApply, YAML_APPLY_FIXED_IN } from './ap049-yaml-apply.ts';
 
 export const rule: LintRule = {
   id: 'AP056',
@@ -141,8 +141,9 @@ function buildAdvice(
     ),
   );
   if (!isMoved) return { hint, fix: { changes: inserted } };
-  const moved = rules.flatMap(({ level, omitStages: own }, i): Change[] =>
-    level === 'None' || own?.includes(FIRST_STAGE)
+  // A rule for RBAC objects needs the stage for the same reason as the new rules. In a rule for all resources, it would double the log.
+  const moved = rules.flatMap(({ level, omitStages: own, resources }, i): Change[] =>
+    level === 'None' || own?.includes(FIRST_STAGE) || (resources?.length && findRbacApply(context, i))
       ? []
       : appendItems(['rules', i, 'omitStages'], own, [FIRST_STAGE]),
   );
