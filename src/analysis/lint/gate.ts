@@ -50,13 +50,11 @@ export function withoutDeadRules(context: LintContext, finding: RawFinding): Raw
   if (!fix || !added?.length) return finding;
   const after = analyzePolicy(withChanges(context.policy, fix.changes));
   const dead = after.rules.flatMap((rule, index) => {
+    if (checkReach(after, index).state !== 'unreachable') return [];
     const isSame = (other: unknown) => isDeepStrictEqual(other, rule);
     const old = context.rules.findIndex(isSame);
     if (after.rules.filter(isSame).length > 1) return [];
-    const isUnreachable = checkReach(after, index).state === 'unreachable';
-    return isUnreachable && (old < 0 ? added.some(isSame) : isReachable(context, old))
-      ? [{ index, old }]
-      : [];
+    return (old < 0 ? added.some(isSame) : isReachable(context, old)) ? [{ index, old }] : [];
   });
   const changes = [...fix.changes, ...dead.toReversed().map(({ index }) => replaceAt(['rules', index]))];
   // Anonymous requests can still reach a replaced rule, and only the author can decide whether that matters.

@@ -1,5 +1,5 @@
 import { withChanges } from '../../policy/change.ts';
-import type { PolicyContent } from '../../policy/content.ts';
+import { locateRules, type PolicyContent } from '../../policy/content.ts';
 import { formatRule } from '../../text/format.ts';
 import { formatPath } from '../../policy/decode/path.ts';
 import { OLDEST_TESTED, type KubernetesVersion } from '../../policy/kubernetes-version.ts';
@@ -84,6 +84,8 @@ export interface LintOptions {
   triesOnlyMandatory?: boolean;
   /** If true, a fix is tested only when the caller calls `runTrial`. */
   defersFixTrials?: boolean;
+  /** Remembers the tested fixes, for a caller that lints one policy again with the same profiles, version, credentials and minimums. */
+  trials?: Map<string, RawFinding>;
   /** If set, only the lint rules with these ids run. */
   onlyIds?: ReadonlySet<string>;
   /** Applies the annotation that accepts gaps. The browser page reads no annotations, and so need not bundle that search. */
@@ -127,11 +129,7 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     const isTried = advised.fix !== undefined && (rule.isMandatory ? triesForMinimum-- : triesLeft--) > 0;
     const complete = (result: RawFinding) => ({ ...toFinding(rule, result, content), ...extra });
     if (!isTried || context.rules.length > MAX_RULES_TO_TEST) return complete(advised);
-    const runTrial = () => {
-      const safe = withoutLeaks(context, rule, advised);
-      // Fixing a violation of the minimum policy only inserts rules, so no requests can be dropped.
-      return complete(rule.isMandatory ? safe : withoutDeadRules(context, withLossWarning(context, safe)));
-    };
+    const runTrial = () => complete(testFix(context, content, rule, advised, options));
     return options.defersFixTrials ? { ...complete(advised), runTrial } : runTrial();
   };
   // Validation gives a better message for an invalid name than a lint rule can. However, the lint rules report names with upper-case
@@ -165,6 +163,26 @@ export function lintPolicy(content: PolicyContent, options: LintOptions = {}): L
     undecided: [...undecided],
     checked: new Set(checked.map(({ id }) => id)),
   };
+}
+
+function testFix(
+  context: LintContext,
+  content: PolicyContent,
+  rule: LintRule,
+  raw: RawFinding,
+  { trials }: LintOptions,
+): RawFinding {
+  const test = () => {
+    const safe = withoutLeaks(context, rule, raw);
+    // Fixing a violation of the minimum policy only inserts rules, so no requests can be dropped.
+    return rule.isMandatory ? safe : withoutDeadRules(context, withLossWarning(context, safe));
+  };
+  if (trials === undefined || content.accepted === undefined) return test();
+  // A hint can mention the line of any rule.
+  const key = JSON.stringify([content.accepted.sha256, locateRules(content), rule.id, raw]);
+  const tested = trials.get(key) ?? test();
+  trials.set(key, tested);
+  return tested;
 }
 
 function createContext(
