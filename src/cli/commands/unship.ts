@@ -11,6 +11,7 @@ import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
 import { isShippingEntry } from '../../operator/plan/objects/shipping.ts';
 import { listOwnPods } from '../../shipper/cluster.ts';
 import { getName, selectPods } from '../../shipper/objects.ts';
+import { forEachLimit } from '../fleet/read/read-fleet.ts';
 import {
   addScopeOptions,
   resolveNamespace,
@@ -26,6 +27,13 @@ interface Options extends ScopeOptions {
   all?: boolean;
 }
 
+interface Result {
+  isDone: boolean;
+  line: string;
+}
+
+/** Each cluster needs a dozen requests in turn, and an unreachable cluster must not delay the others. */
+const MAX_PARALLEL_CLUSTERS = 8;
 const [CLUSTERS] = kinds.CAPI_CLUSTER_VERSIONS;
 const RBAC = 'rbac.authorization.k8s.io/v1';
 /** The bindings go first, because a guard that has lost its permissions ends its hold. */
@@ -87,18 +95,27 @@ async function unshipAll(
   const missing = names.filter((name) => !clusters.some((each) => each.name === name));
   for (const name of missing) io.err(`Cluster "${name}" not found\n`);
   if (options.all && clusters.length === 0) io.out('No cluster ships its log.\n');
-  let isDone = missing.length === 0;
-  for (const cluster of clusters)
-    try {
-      await unship(client, cluster, io);
-      io.out(`${TICK} ${cluster.key}: no longer ships its log\n`);
-    } catch (error) {
-      if (!isKubeError(error)) throw error;
-      isDone = false;
-      const cause = printableLine(error.message.replace(/\.$/, ''));
-      io.out(`${CROSS} ${cluster.key}: ${cause}. Its guards may remain, so run this again.\n`);
-    }
-  return isDone;
+  const results: Result[] = [];
+  let printed = 0;
+  await forEachLimit(clusters.entries(), MAX_PARALLEL_CLUSTERS, async ([index, cluster]) => {
+    results[index] = await tryUnship(client, cluster, io);
+    for (let next; (next = results[printed]); printed++) io.out(next.line);
+  });
+  return missing.length === 0 && results.every(({ isDone }) => isDone);
+}
+
+async function tryUnship(client: KubeClient, cluster: CapiCluster, io: Io): Promise<Result> {
+  try {
+    await unship(client, cluster, io);
+    return { isDone: true, line: `${TICK} ${cluster.key}: no longer ships its log\n` };
+  } catch (error) {
+    if (!isKubeError(error)) throw error;
+    const cause = printableLine(error.message.replace(/\.$/, ''));
+    return {
+      isDone: false,
+      line: `${CROSS} ${cluster.key}: ${cause}. Its guards may remain, so run this again.\n`,
+    };
+  }
 }
 
 /** The binding's entry would keep Cluster API from installing the shipper again, and would still count as proof. */
