@@ -78,7 +78,8 @@ async function rollOutEdit(api: Api, kubeconfig: string, names: readonly string[
       deploymentManifest('edge', { auditPolicy: COPIED_POLICY }, DISPOSABLE_LOG),
     );
   }
-  const settings = { canary: false, maxConcurrentChanges: 0, pollIntervalMs: 500 };
+  // All clusters change together, so a fixed interval would overload the API server of a large fleet.
+  const settings = { canary: false, maxConcurrentChanges: 0, pollIntervalMs: 50 * names.length };
   const operator = startOperator({ namespace: 'default', isEverywhere: true, kubeconfig, settings });
   const flux = createFluxStandIn(api).run({
     upgrade: async (release: KubeObject) => {
