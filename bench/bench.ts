@@ -1,6 +1,8 @@
 import { benchAdmission } from './admission.ts';
+import { benchCopies } from './copies.ts';
 import { measureEdit } from './edit/run.ts';
 import { benchEnrol } from './enrol.ts';
+import { benchFiles } from './files.ts';
 import { benchMinimum } from './minimum.ts';
 import { buildOperator } from './operator.ts';
 import { parseOptions } from './options.ts';
@@ -47,6 +49,10 @@ if (only === 'enrol') {
 if (only === 'ship') {
   await buildOperator();
   for await (const line of benchShip()) process.stdout.write(line);
+}
+if (only === 'copies' || only === 'files') {
+  await buildOperator();
+  for await (const line of only === 'copies' ? benchCopies() : benchFiles()) process.stdout.write(line);
 }
 if (only === 'start') {
   await buildOperator();

@@ -4,7 +4,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 const FLEET_PARTS = ['delivery', 'edit'] as const;
 /**
  * Parts that can be measured on their own. Besides the fleet parts, these are startup time, reading audit logs, the webhook with a
- * minimum, injection's admission policies, `enrol` and `ship`.
+ * minimum, injection's admission policies, `enrol`, `ship`, commands for a namespace per cluster, and commands for many files.
  */
 const ONLY_PARTS = [
   ...FLEET_PARTS,
@@ -15,6 +15,8 @@ const ONLY_PARTS = [
   'admission',
   'enrol',
   'ship',
+  'copies',
+  'files',
 ] as const;
 export type OnlyPart = (typeof ONLY_PARTS)[number];
 

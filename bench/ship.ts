@@ -61,21 +61,22 @@ const prepareCollector =
 export async function* benchShip(): AsyncGenerator<string> {
   const shippers = { ship: prepareShip, Collector: prepareCollector(await buildOtel()) };
   yield `CPU time from the start, peak memory, and CPU share while idle, as the median of ${RUNS} runs:\n`;
-  for (const [hasBodies, minutes, files] of [
-    [false, 120, 1],
-    [true, 5, 1],
-    [false, 120, 10],
+  for (const [content, generate, files] of [
+    ['without bodies', () => generateAuditLog(120, false), 1],
+    ['with bodies', () => generateAuditLog(5, true), 1],
+    ['without bodies', () => generateAuditLog(120, false), 10],
+    ['of failed writes of Secrets', () => [...generateAuditLog(120, false)].map(toFailedWrite), 1],
   ] as const) {
     const logs = mkdtempSync(join(tmpdir(), 'audit-policy-bench-'));
     try {
-      const lines = [...generateAuditLog(minutes, hasBodies)];
+      const lines = [...generate()];
       const text = `${lines.join('\n')}\n`;
       for (let file = 0; file < files; file++)
         appendFileSync(
           join(logs, `audit-2026-11-24T10-00-0${file}.000.log`),
           text.replace('"auditID":"', `$&${file}`),
         );
-      yield `${((text.length * files) / 1e6).toFixed(0)} MB ${hasBodies ? 'with' : 'without'} bodies\n`;
+      yield `${((text.length * files) / 1e6).toFixed(0)} MB ${content}\n`;
       for (const [name, prepare] of Object.entries(shippers)) {
         const runs: Awaited<ReturnType<typeof measure>>[] = [];
         for (let run = 0; run < RUNS; run++)
@@ -88,6 +89,22 @@ export async function* benchShip(): AsyncGenerator<string> {
       rmSync(logs, { recursive: true });
     }
   }
+}
+
+/** The worst case for redaction, which must parse and rewrite each such event. */
+function toFailedWrite(line: string): string {
+  return JSON.stringify({
+    ...(JSON.parse(line) as object),
+    verb: 'create',
+    objectRef: { resource: 'secrets', namespace: 'a', name: 'b', apiVersion: 'v1' },
+    responseStatus: {
+      metadata: {},
+      status: 'Failure',
+      message: 'Secret "b" is invalid: data: Invalid value: "hunter2"',
+      reason: 'Invalid',
+      code: 422,
+    },
+  });
 }
 
 async function measure(
