@@ -1,6 +1,7 @@
 import { benchAdmission } from './admission.ts';
 import { benchCopies } from './copies.ts';
 import { measureEdit } from './edit/run.ts';
+import { benchDiff } from './diff.ts';
 import { benchEnrol } from './enrol.ts';
 import { benchFiles } from './files.ts';
 import { benchMinimum } from './minimum.ts';
@@ -45,6 +46,10 @@ if (only === 'admission') process.stdout.write(await benchAdmission());
 if (only === 'enrol') {
   await buildOperator();
   process.stdout.write(await benchEnrol());
+}
+if (only === 'diff') {
+  await buildOperator();
+  process.stdout.write(await benchDiff());
 }
 if (only === 'ship') {
   await buildOperator();

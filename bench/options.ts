@@ -14,6 +14,7 @@ const ONLY_PARTS = [
   'minimum',
   'admission',
   'enrol',
+  'diff',
   'ship',
   'copies',
   'files',

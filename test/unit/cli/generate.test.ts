@@ -136,9 +136,9 @@ test('generate escapes control characters in a group name without changing the n
 test("the preset pci needs no accepted gap, meets minimum-pci, and fits injection's size limit", async () => {
   const { out } = await run(['generate', 'pci', '--name', 'pci']);
   expect(out).not.toContain('accepted-gaps');
-  const { accepted } = readPolicySpec(parseDocuments(out)[0].spec);
+  const accepted = readPolicySpec((parseDocuments(out)[0] as { spec: unknown }).spec).accepted!;
   expect(accepted.yaml.length).toBeLessThan(MAX_KUBEADM_POLICY_BYTES);
-  const minimum = readMinimum((await run(['generate', 'minimum-pci'])).out).minimum;
+  const minimum = readMinimum((await run(['generate', 'minimum-pci'])).out).minimum!;
   expect(checkMinimum(minimum, accepted.policy)).toMatchObject({ shortfalls: [], isUndecided: false });
   expect(await run(['lint', '-', '--profile', 'pci'], { stdin: out })).toMatchObject({ code: 0 });
 });
