@@ -8,6 +8,7 @@ import { dig } from '../support/json.ts';
 
 const SECRETS = '/api/v1/namespaces/default/secrets';
 const JOBS = '/apis/batch/v1/namespaces/default/jobs';
+const PODS = '/api/v1/namespaces/default/pods';
 /** Base64 of "stored-value". */
 const STORED = 'c3RvcmVkLXZhbHVl';
 export const SECRET_VALUE = new RegExp(`${STORED}|typed-value`);
@@ -27,6 +28,15 @@ function buildJob(image: string) {
   const job = { apiVersion: 'batch/v1', kind: 'Job', spec: { template: { spec } } };
   const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': `${JSON.stringify(job)}\n` };
   return { ...job, metadata: { name: 'web', annotations } };
+}
+
+/** An error shows only three lines around a change, so this password is far from the word "env". */
+const listEnv = (value: string) =>
+  ['A', 'B', 'PASSWORD'].map((name) => ({ name, value: name === 'PASSWORD' ? value : '2' }));
+
+function buildPod(env: unknown) {
+  const spec = { containers: [{ name: 'web', image: 'example/web:7', env }] };
+  return { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec };
 }
 
 function listWrites(): [method: string, path: string, body: unknown, type?: string][] {
@@ -54,10 +64,21 @@ function listWrites(): [method: string, path: string, body: unknown, type?: stri
       ],
       'json-patch+json',
     ],
+    ['POST', PODS, buildPod(listEnv('env-value'))],
+    ['PATCH', `${PODS}/web`, buildPod(listEnv('new-env-value')), 'strategic-merge-patch+json'],
+    ...[{ PASSWORD: 'env-value' }, ['PASSWORD=env-value']].flatMap((malformed) => [
+      ['POST', PODS, buildPod(malformed)] as [string, string, unknown],
+      ...['merge-patch+json', 'apply-patch+yaml'].map((type): [string, string, unknown, string] => [
+        'PATCH',
+        `${PODS}/web`,
+        buildPod(malformed),
+        type,
+      ]),
+    ]),
   ];
 }
 
-/** Returns what a real API server logs at this level for rejected writes of a Secret, and for writes of a Job with env. */
+/** Returns what a real API server logs at this level for rejected writes of a Secret, and for writes of a Job and a Pod with env. */
 export async function recordSecrets(level: string): Promise<string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'secrets-'));
   const auditPolicyFile = join(folder, 'policy.yaml');
@@ -68,6 +89,7 @@ export async function recordSecrets(level: string): Promise<string[]> {
   const api = await apiFromKubeconfig(server.kubeconfig);
   try {
     await api.create(SECRETS, secret({ password: STORED }));
+    await api.create('/api/v1/namespaces/default/serviceaccounts', { metadata: { name: 'default' } });
     for (const [method, path, body, type = 'json'] of listWrites())
       await api.raw(method, path, {
         body: JSON.stringify(body),

@@ -12,14 +12,22 @@ export const QUOTING_FIELDS = ['message', 'details'];
 
 /** Lists the failed writes whose error can quote a secret. */
 export function listQuoteRules(keepsEnv: boolean): QuoteRule[] {
-  // A patch that cannot be decoded is quoted with the whole stored object. An immutable Pod template is quoted with its env.
-  const messages = ['patch: Invalid value: ', ...(keepsEnv ? [] : ['Env:', '"Env":', '"env":'])];
+  // A patch that cannot be decoded is quoted with the whole stored object. An immutable Pod template is quoted with its env, and a Pod as a diff.
+  const envQuotes = ['Env:', '"Env":', '"env":', '.env[name=', 'pod updates may not change fields'];
+  const messages = ['patch: Invalid value: ', ...(keepsEnv ? [] : envQuotes)];
+  // The patterns below cannot blank an env that is not a list of names and values.
+  const malformedEnv: QuoteRule = {
+    resources: [],
+    messages: ['.env: ', '.env of type', 'env:map['],
+    bodies: ['requestObject', 'responseObject'],
+  };
   return [
     {
       resources: ['secrets', 'tokenreviews', 'oauthclients'],
       messages: [],
       bodies: ['requestObject', 'responseObject'],
     },
+    ...(keepsEnv ? [] : [malformedEnv]),
     { resources: [], messages, bodies: ['responseObject'] },
   ];
 }
