@@ -1,6 +1,8 @@
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { FIELD_MANAGER } from '../../api/names.ts';
+import { findFlag, toArgs } from '../../operator/plan/objects/api-server/config.ts';
+import { omitUndefined } from '../../operator/plan/objects/object-meta.ts';
 import type { ClusterClass, Operation } from './class.ts';
 import { alwaysSetsFlag, hasPolicySwitch, keepsOwnBackend } from './collisions.ts';
 import { inlinePolicy, SWITCH_DIR } from './templates.ts';
@@ -10,6 +12,25 @@ export interface LogSettings {
   logMaxAge: number;
   logMaxBackup: number;
   logMaxSize: number;
+}
+
+/** Returns the settings of the entry that was generated earlier. A new entry keeps them, or the log would move. */
+export function readLogSettings({ patches }: ClusterClass): Partial<LogSettings> {
+  const args = patches
+    .filter(({ isOurs }) => isOurs)
+    .flatMap(({ operations }) => operations)
+    .flatMap(({ path, value }) => toArgs(path.endsWith('/-') ? [value] : { [posix.basename(path)]: value }));
+  const logPath = findFlag(args, 'audit-log-path');
+  const readNumber = (name: string) => {
+    const text = findFlag(args, `audit-log-${name}`) ?? '';
+    return /^\d+$/.test(text) ? Number(text) : undefined;
+  };
+  return omitUndefined({
+    logPath,
+    logMaxAge: readNumber('maxage'),
+    logMaxBackup: readNumber('maxbackup'),
+    logMaxSize: readNumber('maxsize'),
+  });
 }
 
 /** Returns the log flags for these settings. A log file is the user's explicit choice, so the class's own path does not replace it. */

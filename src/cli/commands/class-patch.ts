@@ -2,7 +2,7 @@ import { InvalidArgumentError, type Command } from 'commander';
 import type { ClusterClass } from '../cluster-class/class.ts';
 import { generatePatches, type GeneratedPatches } from '../cluster-class/generate.ts';
 import { fetchClusterClass, findClusterClass } from '../cluster-class/read.ts';
-import type { LogSettings } from '../cluster-class/settings.ts';
+import { readLogSettings, type LogSettings } from '../cluster-class/settings.ts';
 import { addConnectionOptions, withSession, type ConnectionOptions } from '../fleet/read/session.ts';
 import { readInputs } from '../input/files.ts';
 import { collect, parseCount, parseNamespace, parseObjectName } from '../input/options.ts';
@@ -23,7 +23,8 @@ Examples:
 
 Reads a ClusterClass and its kubeadm or RKE2 control-plane template, and prints
 the entry for spec.patches that passes a Cluster's policy to kube-apiserver.
-Run it again whenever you change the template or the other patches.
+Run it again whenever you change the template or the other patches. It keeps
+the log options of the class's existing entry.
 If the class already sets a policy, see "${name} docs migrate".
 Exit code: 0 success, 2 usage error, unusable input, or a class that cannot be
 patched safely.`;
@@ -57,13 +58,13 @@ export function addClassPatch(program: Command, io: Io, finish: Finish): void {
   )
     .addHelpText('after', help(io.programName))
     .action(async (name: string | undefined, options: Options, command: Command) => {
-      const hasRotation = ['logMaxAge', 'logMaxBackup', 'logMaxSize'].some(
-        (key) => command.getOptionValueSource(key) === 'cli',
-      );
-      if (hasRotation && options.logPath === '-')
-        throw new UsageError('only a file can be rotated. Set --log-path.');
+      const isGiven = (key: string) => command.getOptionValueSource(key) === 'cli';
       const clusterClass = await read(name, options, io);
-      const generated = generatePatches(clusterClass, options);
+      const kept = Object.entries(readLogSettings(clusterClass)).filter(([key]) => !isGiven(key));
+      const log: LogSettings = { ...options, ...Object.fromEntries(kept) };
+      if (['logMaxAge', 'logMaxBackup', 'logMaxSize'].some(isGiven) && log.logPath === '-')
+        throw new UsageError('only a file can be rotated. Set --log-path.');
+      const generated = generatePatches(clusterClass, log);
       for (const warning of generated.warnings) io.err(`warning: ${printableLine(warning)}\n`);
       io.out(
         options.patch

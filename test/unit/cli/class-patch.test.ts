@@ -262,6 +262,22 @@ test('a patch from version 0.5.0 still fits, and generating it again warns only 
   );
 });
 
+test.each([KUBEADM, RKE2])(
+  'generating the patch of a %s again keeps its log, unless an option changes it',
+  async (kind) => {
+    const log = ['--log-path=/var/lib/rancher/rke2/server/logs/a.log', '--log-max-age=365'];
+    const generateEntries = async (patches: unknown[], ...args: string[]) =>
+      parseDocuments((await generate(build({}, patches, kind), ...args)).out).flat();
+    const first = await generateEntries([], ...log);
+    expect(JSON.stringify(first)).toContain('365');
+    expect(await generateEntries(first)).toEqual(first);
+    expect(await generateEntries(first, '--log-max-age=7')).toEqual(
+      await generateEntries([], log[0]!, '--log-max-age=7'),
+    );
+    expect(await generateEntries(first, '--log-path=-')).toEqual(await generateEntries([]));
+  },
+);
+
 describe('a class with the policy switch from docs/reference/migrate.md', () => {
   const [path = ''] = /\{\{ with dig.*/.exec(readFileSync('docs/reference/migrate.md', 'utf8')) ?? [];
   const setFlag = (value: string) =>
