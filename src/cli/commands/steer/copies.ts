@@ -59,15 +59,13 @@ export async function warnAboutCopies(
 }
 
 /** Policies of one name can have different owners, each with its own reason for a hold. */
-export function warnAboutDifferentRules(resumed: readonly Subject[], io: Io): void {
-  const groups = [...Map.groupBy(resumed, getCurrentHash)].map(
+export function requireSameRules(held: readonly Subject[]): void {
+  const groups = [...Map.groupBy(held, getCurrentHash)].map(
     ([hash, policies]) => `${listNames(policies, true)} (${hash ? `revision ${hash}` : 'invalid'})`,
   );
   if (groups.length < 2) return;
-  io.err(
-    wrap(
-      `warning: -A matches by name, and has ended the holds of policies with different rules: ${groups.sort().join('; ')}. If one of them must stay on hold, run "hold" with its namespace now.`,
-    ),
+  throw new UsageError(
+    `no hold was ended, because -A matches by name, and these held policies have different rules: ${groups.sort().join('; ')}. If a revert is on its way, wait for it. Otherwise run "resume" with each namespace.`,
   );
 }
 
