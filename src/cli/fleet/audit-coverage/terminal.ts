@@ -1,4 +1,4 @@
-import { capitalize, formatList } from '../../../text/format.ts';
+import { capitalize, formatList, joinSentences } from '../../../text/format.ts';
 import { COLUMN_GAP, Table } from '../../output/table.ts';
 import { printableLine } from '../../output/terminal.ts';
 import { wrap } from '../../output/wrap.ts';
@@ -11,8 +11,10 @@ import { describeScope, type Scope } from './scope.ts';
 export function formatCoverage(coverage: Coverage, scope: Scope): string {
   const { title, rows, reasons } = coverage;
   const counts = countVerdicts(rows.map(({ verdict }) => verdict)).map((pair) => pair.join(': '));
+  const retired =
+    coverage.sinceMs === undefined ? undefined : 'Clusters that were retired in this period are missing.';
   return [
-    `${title}\n${wrap(`${counts.join(', ')}. ${describeScope(scope)}`.trim())}`,
+    `${title}\n${wrap(joinSentences(`${counts.join(', ')}.`, describeScope(scope) || undefined, retired))}`,
     formatRequirements(coverage),
     ...reasons.map(formatReason),
     ...formatPassingClusters(coverage),
