@@ -9,6 +9,8 @@ export const GUARD = 'audit-log-guard';
 /** The ConfigMap in which each holding guard notes its node. */
 export const HOLDS = 'holds';
 export const STORE_SECRET = 'audit-store';
+/** A folder of the node that is not among the defaults is mounted below this one, so that it hides nothing of the image. */
+export const NODE_ROOT = '/node';
 /** The guard's termination grace period. */
 export const MAX_HOLD_SECONDS = 24 * 3600;
 

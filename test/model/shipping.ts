@@ -9,7 +9,8 @@ import { mergePatch } from './memory-api.ts';
 import { toPath, type RolloutModel } from './model.ts';
 
 const [CLUSTERS] = kinds.CAPI_CLUSTER_VERSIONS;
-const buildWorkloads = (store: string) => `args:\n- --store=${store}\n`;
+const buildWorkloads = (store: string) =>
+  `args:\n- --store=${store}\n- --folder=/var/log/audit-policy-operator\n`;
 const buildProof = (store: string) => `namespace: ${nameProof(buildWorkloads(store))}\n`;
 
 /** The objects of `enrol --store`, and what Cluster API records about them. As there, a binding outlives the set and the label. */

@@ -16,12 +16,13 @@ const edit = (path: string, from: string | RegExp, to: string) =>
   writeFileSync(join(ROOT, path), read(path).replaceAll(from, to));
 const snapshot = () => globSync('**/*.yaml', { cwd: ROOT }).map((path) => [path, read(path)]);
 const readProof = () => /audit-log-shipped-\w+/.exec(read('audit/shipping/proof.yaml'))?.[0];
-const buildOwnLog = (path: string, hostPath: string) => ({
+const buildOwnLog = (path: string, hostPath: string, ...flags: object[]) => ({
   clusterConfiguration: {
     apiServer: {
       extraArgs: [
         { name: 'audit-policy-file', value: '/etc/own.yaml' },
         { name: 'audit-log-path', value: path },
+        ...flags,
       ],
       extraVolumes: [{ name: 'log', hostPath, mountPath: dirname(path) }],
     },
@@ -180,4 +181,16 @@ test('check names each cluster whose next edit would wait, with both remedies', 
     /warning: team\/own: the next edit waits.*enrol FOLDER -A --store URL.*"own-collector"/,
   );
   expect(text).not.toMatch(/team\/odd[^.]*the next edit waits, because it would delete/);
+});
+
+test('a log beside a webhook is shipped too, and its cluster waits only once it has opted in', async () => {
+  const webhook = { name: 'audit-webhook-config-file', value: '/etc/falco.yaml' };
+  await enrolElsewhere('team/falco', buildOwnLog('/logs/api.log', '/srv/falco', webhook));
+  await enrol('audit', '-A');
+  expect(read(WORKLOADS)).toContain('--file=/node/srv/falco/api.log');
+  const isWaiting = async () =>
+    /team\/falco[^.]*the next edit waits/.test((await fleet.run('check', '-A')).text);
+  expect(await isWaiting()).toBe(false);
+  await fleet.shell('kubectl label clusters.cluster.x-k8s.io -n team falco auditpolicy.dev/shipping=enabled');
+  expect(await isWaiting()).toBe(true);
 });

@@ -4,7 +4,7 @@ import { CONFIG_MAPS } from '../../../src/api/kinds.ts';
 import { mergePatch } from '../memory-api.ts';
 import { toPath } from '../model.ts';
 import { Scenario } from '../scenario.ts';
-import { printLogWarnings, printStatus } from '../status.ts';
+import { listUnshippedWarnings, printLogWarnings, printStatus } from '../status.ts';
 
 const GATED = [
   ['injection', { injection: 'no HelmRelease' }],
@@ -65,7 +65,12 @@ describe.each(GATED)('with %s', (_, traits) => {
       'an address that is edited by hand',
       ({ model: { api } }) => {
         const path = toPath(CONFIG_MAPS, { namespace: 'ns', name: SHIPPING });
-        api.put(path, mergePatch(api.objects.get(path), { data: { a: '- --store=other' } }));
+        api.put(
+          path,
+          mergePatch(api.objects.get(path), {
+            data: { a: '- --store=other\n- --folder=/var/log/audit-policy-operator' },
+          }),
+        );
       },
     ],
   ])('%s ends the proof, even in the commit of the edit', (_, change) =>
@@ -78,6 +83,15 @@ describe.each(GATED)('with %s', (_, traits) => {
       await expectWait(s, 'edge', 'B');
     }),
   );
+
+  test('status names a finished cluster until it has shipped', () =>
+    play({ edge: { traits } }, async (s) => {
+      s.model.shipping.setStore('ns', 'first');
+      s.model.shipping.label(s.cluster('edge'));
+      expect(await listUnshippedWarnings(s.model)).toEqual([expect.stringContaining('verify -n ns edge')]);
+      s.model.shipping.deliver(s.cluster('edge'));
+      expect(await listUnshippedWarnings(s.model)).toEqual([]);
+    }));
 
   test('a broken cluster gets its fix without proof', () =>
     play({ edge: { traits } }, async (s) => {
@@ -114,6 +128,19 @@ test.each(UNGATED)('with %s, only an opted-in cluster waits, and status warns ab
     expect(await printLogWarnings(s.model)).toBe('');
   }),
 );
+
+test('the proof does not count for a log in a folder that the shipper does not read', () =>
+  play({ edge: { traits: { injection: 'no HelmRelease' } } }, async (s) => {
+    const edge = s.cluster('edge');
+    s.model.shipping.setUp(edge);
+    const path = toPath(CONFIG_MAPS, { namespace: 'ns', name: SHIPPING });
+    s.model.api.put(path, mergePatch(s.model.api.objects.get(path), { data: { a: '- --folder=/srv' } }));
+    s.edit('B');
+    await expectWait(s, 'edge');
+    expect(s.condition('edge').message).toContain('a folder that the shipper does not read');
+    s.model.shipping.setUp(edge);
+    await s.passUntil(() => s.hasArrived('edge'));
+  }));
 
 describe('a waiting cluster', () => {
   const traits = { hasClass: true };

@@ -1,24 +1,15 @@
-import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
 import { canWaitForShipping, mustWaitForShipping } from '../../../operator/plan/facts/shipping.ts';
 import { describeMissingProof, SUGGEST_WAIVER } from '../../../operator/plan/reports/cluster/shipping.ts';
 import { listNames } from '../../fleet/names.ts';
 import type { Fleet } from '../../fleet/read/read-fleet.ts';
+import { readShipping } from '../../fleet/warnings/log-warnings.ts';
 import { warn, type Finding } from './finding.ts';
 
 /** Lists the clusters whose next edit would wait for shipping. Only those that could wait cost a request. */
 export async function checkLogs(fleets: readonly Fleet[]): Promise<Finding[]> {
-  const observed = await Promise.all(
-    fleets
-      .filter(({ canObserve }) => canObserve)
-      .map((fleet) => {
-        const candidates = fleet.observeAllCached().map(deriveFacts).filter(canWaitForShipping);
-        return fleet.observe(
-          candidates.map(({ deployment }) => deployment.key),
-          { withNodes: true },
-        );
-      }),
-  );
-  const waiting = observed.flat().map(deriveFacts).filter(mustWaitForShipping);
+  const waiting = (await Promise.all(fleets.map((fleet) => readShipping(fleet, canWaitForShipping))))
+    .flat()
+    .filter(mustWaitForShipping);
   return [...Map.groupBy(waiting, describeMissingProof)].map(([cause, group]) => {
     const names = listNames(
       group.map(({ deployment }) => deployment),

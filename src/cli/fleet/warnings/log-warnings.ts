@@ -1,8 +1,12 @@
 import { ANNOTATION_LOG } from '../../../api/names.ts';
-import { ENROL_STORE } from '../../../operator/plan/reports/cluster/shipping.ts';
+import { deriveFacts, type ClusterFacts } from '../../../operator/plan/facts/facts.ts';
+import { reliesOnShipping } from '../../../operator/plan/facts/shipping.ts';
+import { describeMissingProof, ENROL_STORE } from '../../../operator/plan/reports/cluster/shipping.ts';
 import type { Paragraph } from '../../output/paragraphs.ts';
 import { listNames } from '../names.ts';
 import type { NamespacedName } from '../read/follow.ts';
+import type { Fleet } from '../read/read-fleet.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 import type { LogLoss } from '../state/log-loss.ts';
 
 export function warnAboutLogLoss(
@@ -14,4 +18,41 @@ export function warnAboutLogLoss(
   return affected.some(({ logLoss }) => logLoss === 'canShip')
     ? [`${loss} To ship them first, run:`, { command: ENROL_STORE }]
     : [`${loss} Otherwise see "kubectl audit-policy docs shipping".`];
+}
+
+/** Reads the selected clusters together with their proof of shipping. */
+export async function readShipping(
+  fleet: Fleet,
+  isSelected: (facts: ClusterFacts) => boolean,
+): Promise<ClusterFacts[]> {
+  const selected = fleet.canObserve ? fleet.observeAllCached().map(deriveFacts).filter(isSelected) : [];
+  const keys = selected.map(({ deployment }) => deployment.key);
+  return (await fleet.observe(keys, { withNodes: true })).map(deriveFacts);
+}
+
+/** Names the clusters that are done, but not known to ship. A wrong address would otherwise show only at the next edit. */
+export async function warnAboutUnshippedLogs(
+  fleet: Fleet,
+  states: readonly ClusterState[],
+): Promise<string[]> {
+  const done = new Set(
+    states.filter(({ ok, policy }) => ok && policy).map(({ name, namespace }) => `${namespace}/${name}`),
+  );
+  const clusters = await readShipping(
+    fleet,
+    (facts) => done.has(facts.deployment.key) && reliesOnShipping(facts),
+  );
+  const unshipped = clusters.filter(({ controlPlane: { object }, controlPlaneStatus }) => {
+    const state = controlPlaneStatus?.shipping ?? 'forbidden';
+    return state === 'shipped' ? object?.nodeLog === undefined : state !== 'forbidden';
+  });
+  // The advice for a missing proof names its cluster, so one example stands for all.
+  const groups = Map.groupBy(unshipped, (facts) => describeMissingProof(facts).split('"')[0]);
+  return [...groups.values()].map((group) => {
+    const names = listNames(
+      group.map(({ deployment }) => deployment),
+      true,
+    );
+    return `${names}: the store is not known to have the audit log. ${describeMissingProof(group[0] as ClusterFacts)}`;
+  });
 }

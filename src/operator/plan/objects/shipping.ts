@@ -1,6 +1,7 @@
+import { posix } from 'node:path';
 import { at, getList, getNumber, getShortString, getString, isObject } from '../../../api/json.ts';
 import { ANNOTATION_LOG } from '../../../api/names.ts';
-import { MAX_HOLD_SECONDS, SHIPPING, SHIPPING_PROOF } from '../../../api/shipping.ts';
+import { MAX_HOLD_SECONDS, NODE_ROOT, SHIPPING, SHIPPING_PROOF } from '../../../api/shipping.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import { getAnnotation } from './object-meta.ts';
 
@@ -16,19 +17,30 @@ export function readLogWaiver(raw: unknown): { isLogWaived?: true } {
  * - `shipped`: every control-plane node has delivered an event once, with the current address, image and folders
  * - `unproven`: the set applies to the cluster, but that has not happened yet
  * - `edited`: those settings were edited without `enrol`, so the proof is about other settings
+ * - `moved`: the control plane logs to a file that the shipper does not read
  * - `noSet`: the namespace has no ClusterResourceSet for shipping
  * - `forbidden`: the set or its binding cannot be read
  */
-export type ShippingState = 'shipped' | 'unproven' | 'edited' | 'noSet' | 'forbidden';
+export type ShippingState = 'shipped' | 'unproven' | 'edited' | 'moved' | 'noSet' | 'forbidden';
 
 const SETTING = /\bimage: +["']?[^\s"']+|--(?:store|folder|file)=[^\s"']+/g;
 
 /** Returns the name of the Namespace that proves a delivery with the address, image and folders of these workloads. */
 export function nameProof(workloads: string): string {
-  const settings = (workloads.replaceAll(/(?:^| )#.*/gm, '').match(SETTING) ?? []).map((each) =>
-    each.replaceAll(/["' ]/g, ''),
+  return `${SHIPPING_PROOF}-${sha256Hex([...new Set(listSettings(workloads))].sort().join()).slice(0, 8)}`;
+}
+
+function listSettings(workloads: string): string[] {
+  const found = workloads.replaceAll(/(?:^| )#.*/gm, '').match(SETTING) ?? [];
+  return found.map((each) => each.replaceAll(/["' ]/g, ''));
+}
+
+/** Reports whether a shipper with these arguments reads a file of its node. */
+export function readsLog(args: readonly string[], log: string): boolean {
+  const folder = posix.dirname(log);
+  return [`--file=${NODE_ROOT}${log}`, `--folder=${folder}`, `--folder=${NODE_ROOT}${folder}`].some((arg) =>
+    args.includes(arg),
   );
-  return `${SHIPPING_PROOF}-${sha256Hex([...new Set(settings)].sort().join()).slice(0, 8)}`;
 }
 
 /** Returns the digest of the proof's ConfigMap that Cluster API has applied to a cluster, if any. */
@@ -43,7 +55,8 @@ export function isShippingEntry(entry: unknown): boolean {
 }
 
 /** One commit can change both the address and the policy, so the digest must show that Cluster API has seen the current ConfigMap. */
-export function evaluateProof(applied: string, workloads: unknown, proof: unknown): ShippingState {
+export function evaluateProof(applied: string, workloads: unknown, proof: unknown, log = '-'): ShippingState {
+  if (log !== '-' && !readsLog(listSettings(joinData(workloads)), log)) return 'moved';
   const text = joinData(proof);
   if (applied !== `sha256:${sha256Hex(text)}`) return 'unproven';
   return text.includes(nameProof(joinData(workloads))) ? 'shipped' : 'edited';

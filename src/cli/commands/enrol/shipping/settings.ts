@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
 import { parseAllDocuments, type Document } from 'yaml';
 import { getList, getString } from '../../../../api/json.ts';
-import { GUARD, PROOF_NAMES, SHIPPER } from '../../../../api/shipping.ts';
+import { GUARD, NODE_ROOT, PROOF_NAMES, SHIPPER } from '../../../../api/shipping.ts';
+import { readsLog } from '../../../../operator/plan/objects/shipping.ts';
 import { sha256Hex } from '../../../../policy/hash.ts';
 import { UsageError } from '../../../io.ts';
 import { formatEdited } from '../layout.ts';
@@ -15,8 +16,6 @@ export interface ShippingSettings {
 
 const POD = ['spec', 'template', 'spec'];
 const CONTAINER = [...POD, 'containers', 0];
-/** Another folder of the node is mounted below this one, so that it hides nothing of the image. */
-const NODE_ROOT = '/node';
 
 /** Changes only the given settings, and keeps the user's other edits. */
 export function applySettings(file: string, text: string, { image, logs, store }: ShippingSettings): string {
@@ -50,9 +49,8 @@ function listArgs(workload: Document): string[] {
 
 function addLog(workload: Document, log: string): void {
   const path = posix.dirname(log);
-  const [args, arg] = [listArgs(workload), `--file=${NODE_ROOT}${log}`];
-  if (args.includes(arg) || args.includes(`--folder=${path}`)) return;
-  workload.addIn([...CONTAINER, 'args'], arg);
+  if (readsLog(listArgs(workload), log)) return;
+  workload.addIn([...CONTAINER, 'args'], `--file=${NODE_ROOT}${log}`);
   const name = `log-${sha256Hex(path).slice(0, 8)}`;
   if (getList(workload.toJS(), ...POD, 'volumes').some((each) => getString(each, 'name') === name)) return;
   const add = (list: readonly unknown[], item: object) =>
