@@ -18,6 +18,6 @@ controlPlane: {}
 
 # Changing these settings restarts the control plane without a canary. Make one commit for each wave.
 audit:
-  # "-" is the standard output of kube-apiserver, a path is a file on the node, and '' is no log (then a webhook is needed).
+  # "-" is the standard output of kube-apiserver, and '' is no log (then a webhook is needed).
   # values.schema.json describes the other settings. The operator adds policyRef.
   logPath: '-'
