@@ -115,9 +115,11 @@ test.each([
     'auditpolicy.dev/canary-wave': -1,
     'kubectl.kubernetes.io/last-applied-configuration': '{}',
     'meta.helm.sh/release-name': 'old',
+    'auditpolicy.dev/change-now': '61d03756',
   };
   const stdin = MANIFEST.replace('  namespace: fleet', `  annotations: ${JSON.stringify(annotations)}`);
-  const { out } = await run(['generate', '-f', '-', '--name', 'new', ...args], { stdin });
+  const { err, out } = await run(['generate', '-f', '-', '--name', 'new', ...args], { stdin });
+  expect(err).toContain('change-now is left out');
   expect(dig(parseDocuments(out)[0], 'metadata')).toEqual({
     name: 'new',
     annotations: { ...own, 'auditpolicy.dev/canary-wave': canaryWave },
