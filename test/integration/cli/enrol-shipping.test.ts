@@ -136,7 +136,10 @@ test.each([
 test('an address that was edited by hand gets its proof from the next run', async () => {
   const before = readProof();
   edit(WORKLOADS, 'other.example', 'third.example');
+  const preview = async () => (await fleet.run('diff', '-k', join(ROOT, 'audit'))).text;
+  expect(await preview()).toContain('edited by hand, so every edit would wait');
   await enrol('audit', '-A');
+  expect(await preview()).not.toContain('edited by hand, so every edit would wait');
   expect([readProof() === before, nameProof(read(WORKLOADS))]).toEqual([false, readProof()]);
 });
 

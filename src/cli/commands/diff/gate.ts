@@ -17,9 +17,9 @@ const FORECAST_CHECKS = {
     rejected.size + denials.length > 0 ? 'the API server would reject a part of these files' : undefined,
   stall: ({ clusters }: FleetDiff) =>
     describeClusters(clusters.filter(isStalled), 'would stall, or block later waves'),
-  untested: ({ clusters }: FleetDiff) =>
+  untested: (diff: FleetDiff) =>
     describeClusters(
-      clusters.filter(({ isUntested }) => isUntested),
+      diff.clusters.filter((cluster) => cluster.isUntested || movesToFront(cluster, diff)),
       'would get rules that staging has not tested',
     ),
 };
@@ -113,6 +113,16 @@ function isStalled(cluster: EditImpact): boolean {
   return (
     !['update', 'consent'].includes(outcome) || proof?.state === 'stalls' || isPolicyUnusable || isSoakInvalid
   );
+}
+
+/** A cluster that the commit of an edit moves into the first wave is not staging yet. */
+function movesToFront(cluster: EditImpact, { clusters, settingChanges = [] }: FleetDiff): boolean {
+  const change = settingChanges.find(
+    ({ name, namespace, setting }) =>
+      setting === 'wave' && name === cluster.name && namespace === cluster.namespace,
+  );
+  if (!cluster.willRoll || !(Number(change?.to) < Number(change?.from))) return false;
+  return clusters.every(({ schedule }) => (schedule.wave ?? Infinity) >= Number(change?.to));
 }
 
 function describeClusters(clusters: readonly EditImpact[], predicate: string): string | undefined {

@@ -4,6 +4,7 @@ import { PROOF_NAMES, SHIPPING, SHIPPING_PROOF } from '../../../api/shipping.ts'
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
+import { isProofCurrent } from '../../../operator/plan/objects/shipping.ts';
 import type { CommitForecast } from '../../fleet/forecast/commit.ts';
 import { isPrunedBy } from '../../fleet/forecast/pruning.ts';
 import { listNames } from '../../fleet/names.ts';
@@ -30,6 +31,16 @@ export async function warnAboutShipping({ client }: Session, inputs: readonly In
   if (live === undefined || nameProof(live) === nameProof(value)) return [];
   return [
     "These files change the shipper's address, image or log folders. Every shipper restarts, and an edit waits as LogNotShipped until its cluster has shipped again, which this forecast does not show.",
+  ];
+}
+
+/** The proof names the shipper's settings, so after an edit of those by hand, no cluster has proof. */
+export function warnAboutEditedShipping(inputs: readonly Input[]): string[] {
+  const proof = findCopies(inputs, CONFIG_MAPS.kind, SHIPPING_PROOF).find(nameProof);
+  const [workloads] = findCopies(inputs, CONFIG_MAPS.kind, SHIPPING);
+  if (proof === undefined || workloads === undefined || isProofCurrent(workloads, proof)) return [];
+  return [
+    `The forecast is incomplete, because the shipper's address, image or folders were edited by hand, so every edit would wait as LogNotShipped. Run "enrol" on this folder again.`,
   ];
 }
 

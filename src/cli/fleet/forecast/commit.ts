@@ -59,7 +59,7 @@ export async function forecastCommit(commit: Commit, io: Pick<Io, 'err'>): Promi
     };
   const operators = await findReadableOperators(fleet.session);
   const before = fleet.observeAllCached();
-  const { affected, changed, ...applied } = await applyCommit(commit, operators, io);
+  const { affected, changed, mayLackPolicy, ...applied } = await applyCommit(commit, operators, io);
   const { moved, settingChanges } = applied;
   const flux = await forecastFlux(commit);
   const { isUncertain, missingClusters, pruned, pruner } = await forecastPruning(commit, flux);
@@ -86,6 +86,7 @@ export async function forecastCommit(commit: Commit, io: Pick<Io, 'err'>): Promi
     blindSpots: [...(flux?.blindSpots ?? []), ...warnAboutControlPlanes(manifests)],
     assumptions: [
       ...listAssumptions(commit, operators, forecast.clusters),
+      ...(mayLackPolicy ? ['the admission policies that can deny a ClusterDeployment without a policy'] : []),
       ...(flux?.isHidden ? ["Flux's Kustomizations"] : []),
       ...(isUncertain ? ['the other folders that are applied with this folder'] : []),
     ],
@@ -111,6 +112,10 @@ async function applyCommit(
     .filter(({ auditPolicy }) => isSelected(options, auditPolicy))
     .flatMap((file) => compareWaves(deployments.get(file.key), file));
   const denials = files.flatMap((file) => admission.findWindowDenial(file) ?? []);
+  const mayLackPolicy = files.some(
+    ({ auditPolicy, isOptedOut, key }) =>
+      !auditPolicy && !isOptedOut && (deployments.get(key)?.auditPolicy ?? !deployments.get(key)),
+  );
   const deployed = desired.map(({ key }) => policies.get(key));
   // Apply even the policies that were not selected, because a cluster can switch from a selected policy to one of them.
   const { changed, rejected, references, ...overlay } = applyOverlay(
@@ -143,7 +148,7 @@ async function applyCommit(
     ),
     ...waveChanges,
   ];
-  return { affected, changed, denials, moved, reconfigured, rejected, settingChanges };
+  return { affected, changed, denials, mayLackPolicy, moved, reconfigured, rejected, settingChanges };
 }
 
 async function forecastPruning({ fleet, live, manifests, options }: Commit, flux: FluxForecast | undefined) {

@@ -57,9 +57,12 @@ export function isShippingEntry(entry: unknown): boolean {
 /** One commit can change both the address and the policy, so the digest must show that Cluster API has seen the current ConfigMap. */
 export function evaluateProof(applied: string, workloads: unknown, proof: unknown, log = '-'): ShippingState {
   if (log !== '-' && !readsLog(listSettings(joinData(workloads)), log)) return 'moved';
-  const text = joinData(proof);
-  if (applied !== `sha256:${sha256Hex(text)}`) return 'unproven';
-  return text.includes(nameProof(joinData(workloads))) ? 'shipped' : 'edited';
+  if (applied !== `sha256:${sha256Hex(joinData(proof))}`) return 'unproven';
+  return isProofCurrent(workloads, proof) ? 'shipped' : 'edited';
+}
+
+export function isProofCurrent(workloads: unknown, proof: unknown): boolean {
+  return joinData(proof).includes(nameProof(joinData(workloads)));
 }
 
 /** https://github.com/kubernetes-sigs/cluster-api/blob/v1.14.2/core/reconcilers/clusterresourceset/clusterresourceset_helpers.go#L166 */

@@ -35,6 +35,7 @@ test.each<[string, Case]>([
     'a revert during a hold',
     { history: [EDIT, 3, { policy: { propagation: 'Hold' } }], commit: { rules: 'first' } },
   ],
+  ['a new first wave without an edit', { commit: { production: { wave: '-2' } } }],
   ['a revert after a halt', { history: HALTED, commit: { rules: 'first' } }],
   ['a fix for a broken canary', { history: HALTED }],
   [
@@ -55,6 +56,11 @@ test.each<[string, Case, string]>([
     'stall',
   ],
   ['an operator that writes nothing', { args: ['--dry-run=true'] }, 'stall'],
+  [
+    'an edit that moves production before staging',
+    { commit: { ...EDIT, production: { wave: '-2' } } },
+    'untested',
+  ],
   ['a forced edit', { commit: FORCED }, 'untested'],
   ['a forced edit in a fleet without waves', { history: [NO_WAVES, 2], commit: FORCED }, 'untested'],
 ])('%s fails', async (_, given, cause) => {
