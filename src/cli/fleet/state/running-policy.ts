@@ -84,7 +84,8 @@ export function determineRunningPolicy(
     return running('noLog', 'its API servers have neither a log file nor an audit webhook', [hash]);
   if (configMap?.hash !== hash || changes[0]?.hash !== hash)
     return running('unknown', `its ConfigMap and its ${kind} ${place} disagree`);
-  if (policy === null) return running('none', `its policy is being removed (${state})`);
+  if (policy === null && state !== 'PolicyRequired')
+    return running('none', `its policy is being removed (${state})`);
   // During a rollout, a node may be running the revision from the last completed rollout or any later revision.
   const last = changes.findIndex((change) => isFinished(change.state));
   const hashes = [...new Set(changes.slice(0, last < 0 ? undefined : last + 1).map((each) => each.hash))];
