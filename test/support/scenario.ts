@@ -169,11 +169,13 @@ export class Scenario {
     return eventually(async () => expect(await this.events(name)).toEqual(expected));
   }
 
-  /** Returns the operator's writes since `from`, as `verb kind/name`. */
+  /** Returns the operator's writes since `from`, as `verb kind/name`. Events and histories have queues of their own, and are left out. */
   writesSince(from: number): string[] {
     return this.operator.writes
       .slice(from)
-      .filter(({ resource }) => resource.kind !== 'Event')
+      .filter(
+        ({ name, resource }) => resource.kind !== 'Event' && !name.name.startsWith('audit-policy-history-'),
+      )
       .map(({ verb, resource, name, subresource }) =>
         [`${verb} ${resource.kind}/${name.name}`, ...(subresource === undefined ? [] : [subresource])].join(
           ' ',

@@ -13,6 +13,7 @@ import { installRbac, writeOperatorKubeconfig } from '../../support/install-rbac
 import { asArray, dig } from '../../support/json.ts';
 import { startKcm, type RunningKcm } from '../../support/kcm-stand-in.ts';
 import {
+  controllerRevisions,
   auditPolicies,
   auditReports,
   clusterDeployments,
@@ -74,9 +75,12 @@ const expectReport = (cluster: string, status: string, reason: string, message =
     return report!;
   });
 
-/** Returns all writes of the operator, including Events. */
+/** Returns all writes of the operator, including Events, but not the history and its revisions. */
 const writes = (from = 0) =>
-  s.operator.writes.slice(from).map(({ verb, resource, name }) => `${verb} ${resource.kind}/${name.name}`);
+  s.operator.writes
+    .slice(from)
+    .filter(({ resource }) => resource.kind !== 'ControllerRevision')
+    .map(({ verb, resource, name }) => `${verb} ${resource.kind}/${name.name}`);
 const reads = (from = 0) =>
   s.operator.exchanges
     .slice(from)
@@ -190,6 +194,10 @@ test('when a cluster switches policy, KCM delivers it and the operator only upda
   await countWritesWhenQuiet();
   const reported = writes(from);
   expect(new Set(reported)).toEqual(new Set(['mergePatch ClusterAuditReport/c']));
+  // KCM keeps no earlier policy, so the operator stores each one that its history names.
+  expect(
+    (await s.api.list(controllerRevisions(s.namespace))).map(({ metadata }) => metadata.name.slice(13, 21)),
+  ).toEqual(expect.arrayContaining(['da099788', '61d03756', 'history-']));
   // The operator batches KCM's simultaneous writes into one report. On a busy machine, the writes may be further apart.
   expect(reported.length).toBeLessThanOrEqual(Math.floor((tookMs * SPEED) / REPORT_DEBOUNCE_MS));
 });

@@ -109,7 +109,7 @@ test('an operator restart does not cause any writes', async () => {
   expect(Object.keys(before).length).toBeGreaterThan(35);
   await s.restartOperator({ clock: createScaledClock(SPEED) });
   await sleep(1_500);
-  expect(s.writesSince(0)).toEqual([]);
+  expect(s.operator.writes.filter(({ resource }) => resource.kind !== 'Event')).toEqual([]);
   expect(await readResourceVersions()).toEqual(before);
 });
 
@@ -121,7 +121,7 @@ test('while idle for 90 seconds, the operator only runs its watches and polls on
     .slice(from)
     .filter(({ isStream }) => !isStream)
     .map(({ method, path }) => `${method} ${path}`);
-  expect(s.writesSince(0)).toEqual([]);
+  expect(s.operator.writes.filter(({ resource }) => resource.kind !== 'Event')).toEqual([]);
   expect(await readResourceVersions()).toEqual(before);
   // No watch reports that a foreign ConfigMap was deleted, so the operator reads it once a minute.
   const look = `GET ${configMaps(s.namespace, 'conflict-audit-policy')}`;

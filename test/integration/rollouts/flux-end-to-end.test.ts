@@ -422,7 +422,7 @@ describe('a HelmRelease that another Helm release manages', () => {
         expect(await readRollout('strict')).toMatchObject({ settled: true }),
       );
       await s.settledWrites();
-      expect(s.writesSince(writes)).toEqual([]);
+      expect(s.operator.writes.slice(writes).filter(({ resource }) => resource.kind !== 'Event')).toEqual([]);
       await waitForRejection();
     } finally {
       await strict.close();

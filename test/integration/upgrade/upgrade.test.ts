@@ -71,7 +71,7 @@ test('the same sequence of changes produces the same ConfigMaps and values as in
 });
 
 test.each(STATES)(
-  'an upgrade from $version during an edit writes each status and history at most once, and does not write anything else',
+  'an upgrade from $version during an edit writes each status at most once, and nothing else but the histories',
   async (previous) => {
     const namespace = await createNamespace(api, 'upgrade');
     await restore(api, namespace, previous.objects);
@@ -86,12 +86,7 @@ test.each(STATES)(
       await s.settledWrites();
       const writes = s.writesSince(0);
       expect(
-        writes.filter(
-          (write) =>
-            !/^apply Cluster(Deployment|AuditPolicy)\/\S+ status$|^create ControllerRevision\/audit-policy-history-/.test(
-              write,
-            ),
-        ),
+        writes.filter((write) => !/^apply Cluster(Deployment|AuditPolicy)\/\S+ status$/.test(write)),
       ).toEqual([]);
       expect(new Set(writes).size).toBe(writes.length);
       // The operator works, and continues where the previous version stopped.

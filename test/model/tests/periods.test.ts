@@ -5,6 +5,7 @@ import { describeNodes } from '../../../src/cli/fleet/state/periods.ts';
 import { readStoredRevision } from '../../../src/operator/plan/objects/revision.ts';
 import type { Traits } from '../cluster.ts';
 import { playHistory } from '../history.ts';
+import { mergePatch } from '../memory-api.ts';
 import { toPath } from '../model.ts';
 import { readPast } from '../period-invariants.ts';
 import { REBUILDS } from '../rebuild.ts';
@@ -126,12 +127,21 @@ test('every revision that the history names stays stored, beyond the limit and t
     expect(stored.filter(([, object]) => !readStoredRevision(object).isUndelivered)).toHaveLength(11);
   }));
 
+test('a cluster that keeps its policy after losing the reference still passes', () =>
+  Scenario.play({ edge: {} }, async (s) => {
+    const path = toPath(kinds.CLUSTER_DEPLOYMENTS, s.cluster('edge'));
+    s.model.api.put(path, mergePatch(s.model.api.objects.get(path), { spec: { auditPolicy: null } }));
+    await s.model.pass();
+    expect(s.condition('edge').reason).toBe('PolicyRequired');
+    expect(await judge(s, ['A'], s.model.clock.now() - 60_000)).toBe('Pass');
+  }));
+
 test('a period without a policy outlasts the ConfigMap, and fails', () =>
   Scenario.play({ edge: {} }, async (s) => {
     await s.pass(1);
     const sinceMs = s.model.clock.now();
     s.model.editDeployment('edge', { policy: undefined });
-    await s.passUntil(() => s.model.history(s.cluster('edge'))[0] === undefined, 2000);
+    await s.passUntil(() => s.model.history(s.cluster('edge'))[0] === undefined);
     s.model.editDeployment('edge', { policy: 'p' });
     await s.passUntil(() => s.written('edge') === 'A' && s.hasArrived('edge'));
     expect((await readPeriods(s)).map(describeNodes).slice(0, 5)).toEqual([

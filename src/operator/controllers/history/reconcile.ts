@@ -31,8 +31,7 @@ export async function recordHistory(options: Options, key: string, signal: Abort
   const firstSeenMs = (memory.get(key).firstSeenMs ??= observed.now);
   const target = { namespace, name: historyName(observed.deployment.name) };
   const stored = cache.revisions.get(`${namespace}/${target.name}`);
-  // Velero restores a history before the target, and would skip one that exists.
-  if (stored === undefined && observed.target === undefined) return;
+  if (stored === undefined && !canBegin(observed)) return;
   const before = parseHistory(stored?.history?.text);
   const fromMs = Math.max(firstSeenMs, cache.unreachableUntil ?? 0) - 1000;
   const history = extendHistory(before, observed, { fromMs, untilMs: fromMs + settings.pollIntervalMs });
@@ -43,6 +42,11 @@ export async function recordHistory(options: Options, key: string, signal: Abort
   if (isObserver(observed)) await storeObservedRevision(options, observed, signal);
   const { sent, object } = await client[method](CONTROLLER_REVISIONS, target, body, { signal });
   if (sent) cache.revisions.upsert(readStoredRevision(object));
+}
+
+/** Velero restores a history before the target, and would skip one that exists. Only the report shows how far KCM's updates are. */
+function canBegin(observed: Observed): boolean {
+  return observed.target !== undefined && (observed.report !== undefined || !isObserver(observed));
 }
 
 /** KCM keeps no copy of a policy that a user deletes later. */

@@ -116,7 +116,7 @@ function describeChanges(changes: readonly RolloutEntry[], isUnlogged: boolean):
 function describeNow(
   observed: Observed,
   record: RolloutRecord | undefined,
-  last: NodeState | undefined,
+  last: HistoryEntry | undefined,
   isUnlogged: boolean,
 ): NodeState {
   if (record === undefined) {
@@ -124,7 +124,11 @@ function describeNow(
     if (last?.hashes.join() === NO_POLICY && !isDeletion(last)) return last;
     return { state: 'applied', evidence: observed.target ? 'none' : 'unknown', hashes: [NO_POLICY] };
   }
-  const state = describeChanges([record, ...record.earlier], isUnlogged);
+  // Without Cluster API, the result is derived from Flux, and so wavers during an unrelated upgrade.
+  const isWavering =
+    last?.state === 'applied' && last.hashes[0] === record.hash && record.sinceMs <= last.sinceMs;
+  const entry = isWavering && record.phase === 'rolling' ? { ...record, phase: 'applied' as const } : record;
+  const state = describeChanges([entry, ...record.earlier], isUnlogged);
   return isInDoubt(observed, record) && state.evidence !== 'none' ? { ...state, evidence: 'unknown' } : state;
 }
 
