@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import type { Logger } from '../framework/observability/logger.ts';
 import { findLogs, isPodLog } from './find-logs.ts';
-import { LogReader, type Sink } from './log-reader.ts';
+import { LogReader, type SavedLog, type Sink } from './log-reader.ts';
 import { Progress } from './progress.ts';
 import type { State } from './state.ts';
 
@@ -18,7 +18,9 @@ export interface CopierOptions {
 export class Copier {
   readonly #options: CopierOptions;
   readonly #readers: Map<string, LogReader>;
-  readonly #progress: Progress;
+  #progress: Progress;
+  /** How far the logs had been copied when the queue was last empty. */
+  #delivered = new Map<string, SavedLog>();
 
   constructor(options: CopierOptions) {
     this.#options = options;
@@ -42,7 +44,8 @@ export class Copier {
     await attempt(() => this.save());
     await attempt(() => this.#relieveDisk());
     const saveProblems = problems.length;
-    const { folders, node } = this.#options;
+    const { folders, node, state } = this.#options;
+    if (state.unsent.segments.length === 0 && !state.needsRewind) this.#delivered = new Map(state.logs);
     const startMs = Date.now();
     const found = new Map<string, { paths: string[]; list: () => string[] }>();
     for (const folder of folders)
@@ -53,6 +56,7 @@ export class Copier {
     const gone =
       problems.length > saveProblems ? [] : [...this.#readers.keys()].filter((path) => !found.has(path));
     for (const path of [...gone, ...found.keys()]) await attempt(() => this.#copyLog(path, found.get(path)));
+    if (state.needsRewind) this.#rewind();
     const isComplete =
       problems.length === saveProblems && [...this.#readers.values()].every((each) => each.isAtEnd);
     // Without a log, nothing says that the store has the node's events.
@@ -104,7 +108,7 @@ export class Copier {
         state.counts.gaps++;
         logger.error(
           { log: path },
-          'events may be missing, because their files were deleted while the shipper was down',
+          'events may be missing, because their files were deleted before they could be copied',
         );
       },
       onDamage: (error) =>
@@ -120,12 +124,22 @@ export class Copier {
     state.logs.delete(path);
   }
 
+  /** The logs' own files often still have the events that the queue has given up. */
+  #rewind(): void {
+    const { state } = this.#options;
+    this.close();
+    for (const path of this.#readers.keys())
+      this.#readers.set(path, new LogReader(path, this.#delivered.get(path)));
+    this.#progress = new Progress(state);
+    state.needsRewind = false;
+  }
+
   #relieveDisk(): void {
     const events = this.#options.state.relieveDisk();
     if (events > 0)
       this.#options.logger.error(
         { events },
-        'gave up the oldest unsent events, because the disk is nearly full',
+        'deleted the oldest unsent events, because the disk is nearly full. They are lost unless the log still has them',
       );
   }
 }

@@ -10,7 +10,7 @@ export interface Counts {
   shortened: number;
   setAside: number;
   givenUp: number;
-  /** How often a restarted shipper has found none of the files that it was reading. */
+  /** How often a restarted or rewound shipper has found none of the files that it was reading. */
   gaps: number;
 }
 
@@ -37,6 +37,8 @@ export class State {
   readonly setAside: Queue;
   readonly counts: Counts;
   readonly logs: Map<string, SavedLog>;
+  /** Whether unsent events were deleted, and their logs have not been rewound yet. */
+  needsRewind = false;
   readonly #file: string;
   readonly #measureFreeShare: () => number;
   #savedText: string;
@@ -67,6 +69,7 @@ export class State {
     for (let excess = this.#findExcess(); excess; excess = this.#findExcess()) {
       const [queue, segment] = excess;
       this.counts.givenUp += splitEvents(queue.read(segment)).length;
+      this.needsRewind ||= queue === this.unsent;
       queue.remove(segment);
     }
     return this.counts.givenUp - before;

@@ -92,6 +92,27 @@ test('a disk that is nearly full loses nothing while the log has the events', as
   expect(rig.stored).toEqual(lines);
 });
 
+test.each([false, true])(
+  'events that a short peak of disk usage has deleted from the queue are read from the log again, after a restart: %s',
+  async (isRestarted) => {
+    using rig = new Rig();
+    rig.write(`${A}\n`);
+    await rig.ship();
+    await rig.copier.copy();
+    const lines = writeBacklog(rig);
+    await rig.copier.copy();
+    rig.copier.save();
+    if (isRestarted) rig.kill();
+    rig.freeShare = () => 0.155;
+    await rig.copier.copy();
+    expect(rig.state.counts.givenUp).toBeGreaterThan(0);
+    rig.freeShare = () => 0.5;
+    await rig.ship();
+    expect(new Set(rig.stored)).toEqual(new Set([A, ...lines]));
+    expect(rig.stored.filter((line) => line === A)).toHaveLength(isRestarted ? 2 : 1);
+  },
+);
+
 test.each([
   [0.17, false],
   [0.15, true],
