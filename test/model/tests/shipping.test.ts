@@ -153,6 +153,19 @@ describe('a waiting cluster', () => {
       expect(['a', 'b'].map((name) => s.written(name))).toEqual(['A', 'A']);
     }));
 
+  test('still delays later waves while its window is closed', () =>
+    play(
+      { staging: { traits, wave: -1 }, a: { traits, window: '20:00-21:00' }, live: { traits, wave: 1 } },
+      async (s) => {
+        for (const name of ['staging', 'live']) s.model.shipping.setUp(s.cluster(name));
+        s.edit('B');
+        await s.pass(120);
+        expect(['staging', 'a', 'live'].map((name) => s.written(name))).toEqual(['B', 'A', 'A']);
+        await s.passUntil(() => s.hasArrived('live'), 24 * 60);
+        expect(s.written('a')).toBe('A');
+      },
+    ));
+
   test('keeps production waiting if it is the only staging cluster', () =>
     play({ staging: { traits }, live: { traits, wave: 1 } }, async (s) => {
       s.model.shipping.setUp(s.cluster('live'));
