@@ -1,6 +1,8 @@
+import { createHash } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buildRevision } from '../../../src/operator/plan/writes/manifests.ts';
 import { findFreePorts } from '../../control-plane/ports.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
@@ -165,7 +167,7 @@ test('the operator deploys, edits, repairs and clears a policy with the permissi
 
   await objects.editPolicy('p', REQUEST_RULES);
   await eventually(async () => expect(await hash()).toBe('61d03756'));
-  await eventually(async () => expect(await countRevisions()).toBe(1));
+  await eventually(async () => expect(await countRevisions()).toBe(2));
 
   // While a change is waiting, the operator repairs the deployed policy from the stored revision. The second repair increments the Event's
   // count.
@@ -173,6 +175,10 @@ test('the operator deploys, edits, repairs and clears a policy with the permissi
   await eventually(async () =>
     expect(JSON.stringify(await objects.deployment('c'))).toContain('Flux applies no changes'),
   );
+  // No history names this revision, so the operator deletes it.
+  const unused = 'rules: [{ level: None }]\n';
+  const sha256 = createHash('sha256').update(unused).digest('hex');
+  await api.create(controllerRevisions(objects.namespace), buildRevision(objects.namespace, sha256, unused));
   await objects.editPolicy('p', [{ level: 'RequestResponse' }]);
   for (const round of ['first', 'second']) {
     const data = { policy: `${BLIND} # ${round}` };
@@ -193,6 +199,8 @@ test('the operator deploys, edits, repairs and clears a policy with the permissi
   flux = startFlux();
   await startOperator();
   await eventually(async () => expect(await content()).toContain('RequestResponse'));
+
+  await eventually(async () => expect(await countRevisions()).toBe(3));
 
   await objects.setReference('c', null);
   await eventually(async () => expect(await content()).toBe(''));

@@ -246,7 +246,7 @@ describe("a user removes KCM's label from a HelmRelease", () => {
       }),
     );
   const listWritesToKcmObjects = () =>
-    own.writesSince(0).filter((write) => !write.includes('ClusterAuditReport/'));
+    own.writesSince(0).filter((write) => !/ClusterAuditReport\/|ControllerRevision\//.test(write));
 
   async function switchPolicy(policy: string, hash: string): Promise<void> {
     await own.fleet.setReference('c', policy);

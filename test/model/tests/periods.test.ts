@@ -136,6 +136,23 @@ test('a cluster that keeps its policy after losing the reference still passes', 
     expect(await judge(s, ['A'], s.model.clock.now() - 60_000)).toBe('Pass');
   }));
 
+test('the time without a ClusterDeployment never passes, but the time before it does', () =>
+  Scenario.play({ edge: {} }, async (s) => {
+    await s.pass(10);
+    const path = toPath(kinds.CLUSTER_DEPLOYMENTS, s.cluster('edge'));
+    const saved = s.model.api.objects.get(path);
+    const prunedMs = s.model.clock.now();
+    s.model.api.remove(path);
+    for (let minute = 0; minute < 30; minute += 1) await s.model.pass();
+    s.model.api.put(path, mergePatch(saved, { metadata: { uid: 'second' }, status: null }));
+    await s.pass(5);
+    const [, gap, before] = await readPeriods(s);
+    expect([gap!.evidence, before!.evidence]).toEqual(['unknown', 'confirmed']);
+    expect(Math.abs(Date.parse(gap!.from!) - prunedMs)).toBeLessThan(60_000);
+    expect(await judge(s, ['A'], prunedMs)).toBe('Not verified');
+    expect(await judge(s, ['A'], s.model.clock.now() - 60_000)).toBe('Pass');
+  }));
+
 test('a period without a policy outlasts the ConfigMap, and fails', () =>
   Scenario.play({ edge: {} }, async (s) => {
     await s.pass(1);

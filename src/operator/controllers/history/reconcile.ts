@@ -1,11 +1,11 @@
 import { CONTROLLER_REVISIONS } from '../../../api/kinds.ts';
-import { historyName, isObjectName, revisionName } from '../../../api/names.ts';
+import { ANNOTATION_HISTORY, historyName, isObjectName, revisionName } from '../../../api/names.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import type { Clock } from '../../../framework/runtime/clock.ts';
 import { isObserver } from '../../plan/facts/deployed-state.ts';
-import { extendHistory } from '../../plan/facts/history.ts';
-import { parseHistory } from '../../plan/objects/history.ts';
+import { extendHistory, suspendHistory } from '../../plan/facts/history.ts';
+import { formatHistory, parseHistory } from '../../plan/objects/history.ts';
 import { readStoredRevision } from '../../plan/objects/revision.ts';
 import type { Observed, PlanSettings } from '../../plan/types.ts';
 import { buildHistory } from '../../plan/writes/history.ts';
@@ -26,7 +26,8 @@ interface Options {
 export async function recordHistory(options: Options, key: string, signal: AbortSignal): Promise<void> {
   const { cache, client, clock, memory, settings } = options;
   const observed = observe(cache, key, clock.now());
-  if (observed === undefined || observed.deployment.deleting) return;
+  if (observed === undefined) return await recordAbsence(options, key, signal);
+  if (observed.deployment.deleting) return;
   const { namespace, uid } = observed.deployment;
   const firstSeenMs = (memory.get(key).firstSeenMs ??= observed.now);
   const target = { namespace, name: historyName(observed.deployment.name) };
@@ -41,6 +42,25 @@ export async function recordHistory(options: Options, key: string, signal: Abort
   const method = stored ? 'mergePatch' : 'create';
   if (isObserver(observed)) await storeObservedRevision(options, observed, signal);
   const { sent, object } = await client[method](CONTROLLER_REVISIONS, target, body, { signal });
+  if (sent) cache.revisions.upsert(readStoredRevision(object));
+}
+
+async function recordAbsence(
+  { cache, client, clock }: Options,
+  key: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const [namespace = '', cluster = ''] = key.split('/');
+  const name = historyName(cluster);
+  const stored = cache.revisions.get(`${namespace}/${name}`);
+  const before = parseHistory(stored?.history?.text);
+  const history = suspendHistory(before, clock.now());
+  if (history === before) return;
+  const annotations = { [ANNOTATION_HISTORY]: formatHistory(history) };
+  const body = { metadata: { annotations, resourceVersion: stored?.resourceVersion } };
+  const { sent, object } = await client.mergePatch(CONTROLLER_REVISIONS, { namespace, name }, body, {
+    signal,
+  });
   if (sent) cache.revisions.upsert(readStoredRevision(object));
 }
 

@@ -29,7 +29,7 @@ export function extendHistory(
   catchUp: CatchUp,
 ): readonly HistoryEntry[] {
   const [last] = history;
-  const record = readRolloutRecord(observed);
+  const record = ignoreWavering(readRolloutRecord(observed), last);
   if (last === undefined && record === undefined) return history;
   const deletion = last && describeDeletion(observed, last);
   // A record that was reset for a rebuild describes neither the deleted cluster nor its successor.
@@ -45,6 +45,24 @@ export function extendHistory(
     history,
   );
   return add(recorded, deletion ?? describeNow(observed, record, recorded[0], isUnlogged), observed.now);
+}
+
+/** Without its ClusterDeployment, nobody watches a cluster. */
+export function suspendHistory(history: readonly HistoryEntry[], nowMs: number): readonly HistoryEntry[] {
+  const [last] = history;
+  return last && !isDeletion(last)
+    ? append(history, { ...last, evidence: 'unknown' }, nowMs, false)
+    : history;
+}
+
+/** Without Cluster API, the result is derived from Flux, and so wavers during an unrelated upgrade. */
+function ignoreWavering(
+  record: RolloutRecord | undefined,
+  last: HistoryEntry | undefined,
+): RolloutRecord | undefined {
+  if (record?.phase !== 'rolling' || last?.state !== 'applied' || !isCovered(last)) return record;
+  const isSameUpdate = last.hashes[0] === record.hash && (record.earlier[0]?.sinceMs ?? 0) <= last.sinceMs;
+  return isSameUpdate ? { ...record, phase: 'applied', sinceMs: last.sinceMs } : record;
 }
 
 /** The operator dates its own writes. It only notices a loss, a write by KCM, or a Cluster that a restore had hidden. */
@@ -124,11 +142,7 @@ function describeNow(
     if (last?.hashes.join() === NO_POLICY && !isDeletion(last)) return last;
     return { state: 'applied', evidence: observed.target ? 'none' : 'unknown', hashes: [NO_POLICY] };
   }
-  // Without Cluster API, the result is derived from Flux, and so wavers during an unrelated upgrade.
-  const isWavering =
-    last?.state === 'applied' && last.hashes[0] === record.hash && record.sinceMs <= last.sinceMs;
-  const entry = isWavering && record.phase === 'rolling' ? { ...record, phase: 'applied' as const } : record;
-  const state = describeChanges([entry, ...record.earlier], isUnlogged);
+  const state = describeChanges([record, ...record.earlier], isUnlogged);
   return isInDoubt(observed, record) && state.evidence !== 'none' ? { ...state, evidence: 'unknown' } : state;
 }
 
