@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { at, isObject, getString } from '../../api/json.ts';
 import type { Position } from '../../policy/problem.ts';
 import type { Path } from '../../policy/yaml/tree.ts';
@@ -72,8 +73,8 @@ export function applyJsonPatch<S>(base: TracedValue<S>, { items = [] }: TracedVa
   return items.reduce((result, operation) => {
     const written = toPlainValue(operation);
     const [op = '', pointer = ''] = [getString(written, 'op'), getString(written, 'path')];
-    if (op !== 'remove' && !(['add', 'replace'].includes(op) && at(written, 'value') !== undefined))
-      throw new UnsupportedPatchError('only add, replace and remove are evaluated');
+    if (op !== 'remove' && !(['add', 'replace', 'test'].includes(op) && at(written, 'value') !== undefined))
+      throw new UnsupportedPatchError('only add, replace, remove and test are evaluated');
     const value = op === 'remove' ? undefined : operation.fields?.get('value');
     const keys = pointer.split('/').map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
     return applyOperation(result, keys.slice(1), { op, pointer, value, operation });
@@ -101,11 +102,21 @@ function applyOperation<S>(
     ? rest.length === 0 && change.op !== 'remove'
     : isInsert && index === items?.length;
   if (old === undefined && !canCreate) throw new UnsupportedPatchError(`the base has no ${change.pointer}`);
-  const value = old !== undefined && rest.length > 0 ? applyOperation(old, rest, change) : change.value;
+  const value =
+    old !== undefined && rest.length > 0 ? applyOperation(old, rest, change) : findResult(old, change);
   if (items)
     return { source, locate, items: items.toSpliced(index, isInsert ? 0 : 1, ...(value ? [value] : [])) };
   const changed = new Map(fields);
   if (value === undefined) changed.delete(key);
   else changed.set(key, value);
   return { source, locate, fields: changed };
+}
+
+function findResult<S>(
+  old: TracedValue<S> | undefined,
+  { op, pointer, value }: PatchOperation<S>,
+): TracedValue<S> | undefined {
+  if (op !== 'test') return value;
+  if (old && value && isDeepStrictEqual(toPlainValue(old), toPlainValue(value))) return old;
+  throw new UnsupportedPatchError(`its test of ${pointer} fails`);
 }

@@ -40,6 +40,12 @@ test('a kustomize patch in a subfolder is applied to its base even when the patc
   expect(code).toBe(0);
 });
 
+test('a JSON patch whose test succeeds changes nothing', async () => {
+  const patch = '- {op: test, path: /kind, value: ClusterAuditPolicy}';
+  const { code, out } = await check(buildRepository(WITH_TARGET, { 'prod/p.yaml': patch }));
+  expect([code, out]).toEqual([0, expect.stringContaining('2 policies checked, 0 invalid')]);
+});
+
 test('a policy without rules is still invalid unless it is a kustomize patch', async () => {
   const { code, out } = await check(
     buildRepository(FILE, { 'prod/p.yaml': SMALLER, 'prod/q.yaml': SMALLER }),
@@ -100,7 +106,8 @@ test.each([
     SMALLER,
     'its target has a selector or a complex pattern',
   ],
-  [WITH_TARGET, '- {op: move, from: /a, path: /b}', 'only add, replace and remove are evaluated'],
+  [WITH_TARGET, '- {op: move, from: /a, path: /b}', 'only add, replace, remove and test are evaluated'],
+  [WITH_TARGET, '- {op: test, path: /kind, value: Other}', 'its test of /kind fails'],
   [WITH_TARGET, '- {op: remove, path: /spec/policy/rules/7}', 'the base has no /spec/policy/rules/7'],
 ])(
   'given the kustomization %s, the unsupported patch %j fails the check',
