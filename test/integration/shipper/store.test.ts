@@ -122,6 +122,7 @@ test.each([
   ['--ca-file=package.json', '--ca-file'],
   ['--state=package.json', '--state'],
   ['--cluster=', '--cluster'],
+  ['--store=http://127.0.0.1:1/insert/opentelemetry --tenant=team-a', '--tenant'],
 ])('%s is a usage error', async (arg, option) => {
   const { code, err } = await run([
     'ship',
@@ -130,7 +131,7 @@ test.each([
     `--store=${store.url}`,
     '--cluster=a',
     '--node=b',
-    arg,
+    ...arg.split(' '),
   ]);
   expect([code, err]).toEqual([2, expect.stringContaining(option)]);
   expect(err).not.toContain('hush');
