@@ -153,6 +153,27 @@ test('the time without a ClusterDeployment never passes, but the time before it 
     expect(await judge(s, ['A'], s.model.clock.now() - 60_000)).toBe('Pass');
   }));
 
+test('a history has two owners, so that it survives the deletion of either', () =>
+  Scenario.play({ edge: { traits: { hasClass: true } } }, async (s) => {
+    await s.pass(1);
+    const path = toPath(kinds.CONTROLLER_REVISIONS, { namespace: 'ns', name: historyName('edge') });
+    expect(s.model.api.objects.get(path)).toMatchObject({
+      metadata: { ownerReferences: [{ kind: 'ClusterDeployment' }, { kind: 'Cluster' }] },
+    });
+  }));
+
+test('a time in which the API servers had the policy but no log never passes', () =>
+  Scenario.play({ edge: {} }, async (s) => {
+    await s.pass(10);
+    const sinceMs = s.model.clock.now();
+    s.cluster('edge').editControlPlane(s.hash('A'), false);
+    for (let minute = 0; minute < 20; minute += 1) await s.model.pass();
+    s.cluster('edge').repairControlPlane();
+    for (let minute = 0; minute < 30; minute += 1) await s.model.pass();
+    expect(await judge(s, ['A'], s.model.clock.now() - 60_000)).toBe('Pass');
+    expect(await judge(s, ['A'], sinceMs)).toBe('Not verified');
+  }));
+
 test('a period without a policy outlasts the ConfigMap, and fails', () =>
   Scenario.play({ edge: {} }, async (s) => {
     await s.pass(1);

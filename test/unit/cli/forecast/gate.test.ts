@@ -55,6 +55,11 @@ test.each<[string, Case, string]>([
     { traits: { kind: 'dark' }, commit: { rules: 'recent' } },
     'stall',
   ],
+  [
+    'a fleet that has not shipped its logs',
+    { traits: { hasClass: true }, commit: { ...EDIT, policy: { log: '' } } },
+    'stall',
+  ],
   ['an operator that writes nothing', { args: ['--dry-run=true'] }, 'stall'],
   [
     'an edit that moves production before staging',
