@@ -21,7 +21,11 @@ test.each([
 test('the GitOps examples have the settings of their path', async () => {
   const image = expect.anything() as unknown;
   const release = findOnly(await readDocuments('examples/gitops/operator/operator.yaml'), 'HelmRelease');
-  expect(dig(release, 'spec', 'values')).toEqual({ ...readValues('flux'), image });
+  expect(dig(release, 'spec', 'values')).toEqual({
+    ...readValues('flux'),
+    image,
+    injection: { enabled: false },
+  });
   const [application] = await readDocuments('examples/argo-cd/operator.yaml');
   // The CRD is commented out there, because Argo CD cannot notice that KCM owns it.
   expect(dig(application, 'spec', 'source', 'helm', 'valuesObject')).toEqual({

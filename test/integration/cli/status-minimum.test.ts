@@ -182,20 +182,21 @@ test('--since lists the periods of a cluster, and passes it only from its first 
   const hash = await createCluster('recent', 'fresh');
   const read = async (since: string) => {
     const { code, out } = await status('--since', since, '-o', 'json', 'recent');
-    return { code, ...JSON.parse(out).clusters[0] };
+    const { clusters } = JSON.parse(out) as { clusters: { periods: { from: string }[] }[] };
+    return { code, ...clusters[0]! };
   };
   await eventually(async () =>
     expect(await read('365d')).toMatchObject({
       code: 1,
       periods: [
         { hashes: [hash], state: 'done', result: 'kept' },
-        { hashes: [hash], state: 'rolling', result: 'unknown', from: expect.any(String) },
+        { hashes: [hash], state: 'rolling', result: 'unknown', from: expect.any(String) as unknown },
         { hashes: [], state: 'notRecorded', result: 'unknown', from: null },
       ],
     }),
   );
   const { periods } = await read('365d');
-  expect(await read(periods[0].from)).toMatchObject({ code: 0, periods: [{ result: 'kept' }] });
+  expect(await read(periods[0]!.from)).toMatchObject({ code: 0, periods: [{ result: 'kept' }] });
   expect((await status('--since', '365d', 'recent')).out).toMatch(
     /recent +unknown +\S+ \S+ UTC +- .*Not verified\n/,
   );

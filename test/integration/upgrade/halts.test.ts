@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { historyName } from '../../../src/api/names.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { apiFromKubeconfig } from '../../support/api.ts';
 import { POLL_MS, unpackQuickRelease } from '../../support/operator-process.ts';
@@ -23,6 +24,7 @@ async function readDelivered(): Promise<unknown> {
   const { objects } = await takeSnapshot(fleet.api, FLEET);
   return Object.values(objects)
     .filter(({ kind }) => kind !== 'ClusterAuditReport')
+    .filter(({ metadata }) => !metadata.name.startsWith(historyName('')))
     .map(({ data, kind, metadata, spec }) => [kind, metadata.name, metadata.generation, spec, data]);
 }
 

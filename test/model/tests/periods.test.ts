@@ -193,7 +193,7 @@ test('a period without a policy outlasts the ConfigMap, and fails', () =>
   }));
 
 test.each([
-  ['is up', false, expect.any(String)],
+  ['is up', false, expect.any(String) as unknown],
   ['is down', true, null],
 ])(
   'if another writer removes the audit flags while the operator %s, the gap begins no later',

@@ -19,7 +19,7 @@ const FORECAST_CHECKS = {
     describeClusters(clusters.filter(isStalled), 'would stall, or block later waves'),
   untested: (diff: FleetDiff) =>
     describeClusters(
-      diff.clusters.filter((cluster) => cluster.isUntested || movesToFront(cluster, diff)),
+      diff.clusters.filter((cluster) => cluster.isUntested ?? movesToFront(cluster, diff)),
       'would get rules that staging has not tested',
     ),
 };

@@ -78,7 +78,7 @@ export function evaluateRequirements(
     });
     const times = all
       .filter(({ findings }) => findings.length === 0)
-      .map(({ passed, since }) => (passed > 0 && since) || null);
+      .map(({ passed, since }) => (passed > 0 ? (since ?? null) : null));
     const findings = mergeFindings(all.flatMap((each) => each.findings));
     return {
       rule: index + 1,

@@ -4,7 +4,6 @@ import { listAll } from '../../../framework/kube/list-all.ts';
 import { buildUnenrolledState, evaluateClusterState, type ClusterState } from './cluster-state.ts';
 import { describeExternalHalt } from './halts.ts';
 import { formatHoldRemoval } from '../../../operator/plan/reports/cluster/commands.ts';
-import { hasHeldCopies } from '../warnings/hold-warnings.ts';
 import { readPeriods } from './periods.ts';
 import { joinSentences } from '../../../text/format.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
@@ -56,6 +55,13 @@ function withHeldCopies(fleet: Fleet, state: ClusterState): ClusterState {
   const own = formatHoldRemoval(policy?.name ?? '', namespace);
   if (policy === null || !message.includes(own) || !hasHeldCopies(fleet, policy.name)) return state;
   return { ...state, message: message.replace(own, formatHoldRemoval(policy.name, undefined)) };
+}
+
+/** Reports whether `resume -A` would end several holds, and all of the same rules. Other rules may be held for another reason. */
+export function hasHeldCopies({ cache, namespace }: Fleet, name: string): boolean {
+  const held = cache.policies.byIndex('heldName', name);
+  const hashes = new Set(held.map(({ content }) => content.accepted?.hash));
+  return namespace === undefined && held.length > 1 && hashes.size === 1;
 }
 
 /** The planner sees KCM's ConfigMap as it will be once KCM has acted. */

@@ -2,6 +2,7 @@ import { ANNOTATION_PROPAGATION } from '../../../api/names.ts';
 import { formatHoldRemoval } from '../../../operator/plan/reports/cluster/commands.ts';
 import type { SettingOwner } from '../../input/setting-owners.ts';
 import type { Fleet } from '../read/read-fleet.ts';
+import { hasHeldCopies } from '../state/selection.ts';
 
 /** Names every policy that is on hold. While no edit waits, nothing else shows a hold, although it will stop the next one. */
 export function warnAboutHolds(owners: readonly SettingOwner[], fleets: readonly Fleet[]): string[] {
@@ -26,11 +27,4 @@ function isHeld({ kind, settings }: SettingOwner): boolean {
         key === ANNOTATION_PROPAGATION && type === 'annotation' && !['', 'Immediate'].includes(value ?? ''),
     )
   );
-}
-
-/** Reports whether `resume -A` would end several holds, and all of the same rules. Other rules may be held for another reason. */
-export function hasHeldCopies({ cache, namespace }: Fleet, name: string): boolean {
-  const held = cache.policies.byIndex('heldName', name);
-  const hashes = new Set(held.map(({ content }) => content.accepted?.hash));
-  return namespace === undefined && held.length > 1 && hashes.size === 1;
 }

@@ -53,6 +53,6 @@ export async function warnAboutUnshippedLogs(
       group.map(({ deployment }) => deployment),
       true,
     );
-    return `${names}: the store is not known to have the audit log. ${describeMissingProof(group[0] as ClusterFacts)}`;
+    return `${names}: the store is not known to have the audit log. ${group.slice(0, 1).map(describeMissingProof).join()}`;
   });
 }

@@ -6,7 +6,7 @@ import type { Clock } from '../../../framework/runtime/clock.ts';
 import { isObserver } from '../../plan/facts/deployed-state.ts';
 import { extendHistory, suspendHistory } from '../../plan/facts/history.ts';
 import { formatHistory, parseHistory } from '../../plan/objects/history.ts';
-import { readStoredRevision } from '../../plan/objects/revision.ts';
+import { readStoredRevision, type StoredRevision } from '../../plan/objects/revision.ts';
 import type { Observed, PlanSettings } from '../../plan/types.ts';
 import { buildHistory } from '../../plan/writes/history.ts';
 import { buildRevision } from '../../plan/writes/manifests.ts';
@@ -24,11 +24,14 @@ interface Options {
 
 /** Brings a cluster's history up to date. No rollout waits for this write, and the planner never reads its result. */
 export async function recordHistory(options: Options, key: string, signal: AbortSignal): Promise<void> {
-  const { cache, client, clock, memory, settings } = options;
-  const observed = observe(cache, key, clock.now());
-  if (observed === undefined) return await recordAbsence(options, key, signal);
-  if (observed.deployment.deleting) return;
-  const { namespace, uid } = observed.deployment;
+  const observed = observe(options.cache, key, options.clock.now());
+  if (observed === undefined) await recordAbsence(options, key, signal);
+  else if (!observed.deployment.deleting) await recordState(options, observed, signal);
+}
+
+async function recordState(options: Options, observed: Observed, signal: AbortSignal): Promise<void> {
+  const { cache, client, memory, settings } = options;
+  const { key, namespace, uid } = observed.deployment;
   const firstSeenMs = (memory.get(key).firstSeenMs ??= observed.now);
   const target = { namespace, name: historyName(observed.deployment.name) };
   const stored = cache.revisions.get(`${namespace}/${target.name}`);
@@ -36,8 +39,7 @@ export async function recordHistory(options: Options, key: string, signal: Abort
   const before = parseHistory(stored?.history?.text);
   const fromMs = Math.max(firstSeenMs, cache.unreachableUntil ?? 0) - 1000;
   const history = extendHistory(before, observed, { fromMs, untilMs: fromMs + settings.pollIntervalMs });
-  const isOwned = stored?.history?.ownerUids.includes(uid) ?? true;
-  if ((history === before && isOwned) || !isObjectName(target.name)) return;
+  if ((history === before && !lacksOwner(stored, uid)) || !isObjectName(target.name)) return;
   const body = buildHistory(observed, history, stored);
   const method = stored ? 'mergePatch' : 'create';
   if (isObserver(observed)) await storeObservedRevision(options, observed, signal);
@@ -62,6 +64,10 @@ async function recordAbsence(
     signal,
   });
   if (sent) cache.revisions.upsert(readStoredRevision(object));
+}
+
+function lacksOwner(stored: StoredRevision | undefined, uid: string): boolean {
+  return stored?.history?.ownerUids.includes(uid) === false;
 }
 
 /** Velero restores a history before the target, and would skip one that exists. Only the report shows how far KCM's updates are. */
