@@ -1,20 +1,23 @@
 import { isKubeError } from './errors.ts';
-import type { CallOptions, KubeClient } from './client.ts';
 import { createPageReader, type ListScope } from './list-page.ts';
 import type { Resource } from '../../api/kinds.ts';
 
 const PAGE_SIZE = 500;
+
+interface Lister {
+  transport: Parameters<typeof createPageReader>[0];
+}
 
 /**
  * Lists a whole collection page by page, keeping only the result of `project` for each object.
  * @throws KubeError such as NotFound if the kind is not served
  */
 export async function listAll<T>(
-  client: KubeClient,
+  client: Lister,
   resource: Resource,
   scope: ListScope,
   project: (raw: unknown) => T,
-  options: CallOptions = {},
+  options: { signal?: AbortSignal | undefined } = {},
 ): Promise<T[]> {
   try {
     return await readPages(client, resource, scope, project, options);
@@ -26,11 +29,11 @@ export async function listAll<T>(
 }
 
 async function readPages<T>(
-  { transport }: KubeClient,
+  { transport }: Lister,
   resource: Resource,
   scope: ListScope,
   project: (raw: unknown) => T,
-  { signal }: CallOptions,
+  { signal }: { signal?: AbortSignal | undefined },
 ): Promise<T[]> {
   const items: T[] = [];
   const readPage = createPageReader(transport, resource, scope);

@@ -8,6 +8,7 @@ import { renderChart } from '../../support/chart.ts';
 import { runOn } from '../../support/cli.ts';
 import { eventually } from '../../support/eventually.ts';
 import { dig } from '../../support/json.ts';
+import { fleet } from '../../support/fleet.ts';
 import { configMaps } from '../../support/kinds.ts';
 import { createNamespace } from '../../support/namespace.ts';
 import { readSectionCommands, Reader } from '../../support/reader.ts';
@@ -67,9 +68,9 @@ test('the values in docs/operations.md label the ServiceMonitor and the alerts',
   }
 });
 
-test('the commands in docs/minimum.md install a minimum policy, move it to the "refuse" key, and save a copy of it', async () => {
+test('the commands in docs/minimum.md install a minimum policy, move it to the "refuse" key, save a copy of it, and write a report', async () => {
   const blocks = (await readFile('docs/minimum.md', 'utf8')).matchAll(/^```sh\n(kubectl .*?)^```/gms);
-  const [warn = '', refuse = '', save = '', ...more] = [...blocks].map(([, block]) => block);
+  const [warn = '', refuse = '', save = '', report = '', ...more] = [...blocks].map(([, block]) => block);
   expect(more).toEqual([]);
   const api = await sharedApi();
   const namespace = await createNamespace(api, 'minimum');
@@ -77,6 +78,8 @@ test('the commands in docs/minimum.md install a minimum policy, move it to the "
     'audit-policy-system': namespace,
     '=minimum.yaml': '=examples/minimum.yaml',
     'installed.yaml': '~/installed.yaml',
+    '-A --minimum minimum.yaml': `-n ${namespace} --minimum examples/minimum.yaml`,
+    'audit.html': '~/audit.html',
   });
   const minimum = await readFile('examples/minimum.yaml', 'utf8');
   const readData = async () => (await api.get(configMaps(namespace, 'audit-policy-minimum'))).data;
@@ -88,6 +91,9 @@ test('the commands in docs/minimum.md install a minimum policy, move it to the "
     expect(await reader.run(save)).toMatchObject({ code: 0 });
     const lint = 'lint --minimum installed.yaml examples/policies/rke2-log-nothing.yaml';
     expect((await reader.run(PLUGIN + lint)).out).toMatch(/error: .*AP056/s);
+    await fleet(api, namespace).createDeployment('unaudited', {});
+    expect(await reader.run(report)).toMatchObject({ code: 1 });
+    expect((await reader.run('cat audit.html')).out).toContain('unaudited');
   } finally {
     await reader.stop();
     api.close();

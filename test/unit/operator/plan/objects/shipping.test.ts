@@ -15,11 +15,11 @@ test.each([
   [
     'a file and a webhook',
     { ...POLICY, 'audit-log-path': '/a.log', 'audit-webhook-config-file': '/w' },
-    undefined,
+    '/a.log',
   ],
   ['no backend', POLICY, undefined],
   ['no policy', { 'audit-log-path': '-' }, undefined],
-])('the log that only the nodes have, with %s', (_, flags, log) => expect(readK0s(flags).nodeLog).toBe(log));
+])('the log on the nodes, with %s', (_, flags, log) => expect(readK0s(flags).nodeLog).toBe(log));
 
 test.each([
   ['a kubelet and a file', '/var/log/a.log', ['--enable-worker'], true],
