@@ -36,7 +36,8 @@ local RULES = {
 local KEEPS_ENV, QUOTING_FIELDS = false, { "message", "details" }
 local QUOTES = {
   { bodies = { "requestObject", "responseObject" }, matches = function(request) return request.message ~= nil and (request.verb == "create" or request.verb == "update" or request.verb == "patch") and (request.resource == "secrets" or request.resource == "tokenreviews" or request.resource == "oauthclients") end },
-  { bodies = { "responseObject" }, matches = function(request) return request.message ~= nil and (request.verb == "create" or request.verb == "update" or request.verb == "patch") and (request.message:find("patch: Invalid value: ", 1, true) or request.message:find("Env:", 1, true) or request.message:find("\034Env\034:", 1, true) or request.message:find("\034env\034:", 1, true)) end },
+  { bodies = { "requestObject", "responseObject" }, matches = function(request) return request.message ~= nil and (request.verb == "create" or request.verb == "update" or request.verb == "patch") and (request.message:find(".env: ", 1, true) or request.message:find(".env of type", 1, true) or request.message:find("env:map[", 1, true)) end },
+  { bodies = { "responseObject" }, matches = function(request) return request.message ~= nil and (request.verb == "create" or request.verb == "update" or request.verb == "patch") and (request.message:find("patch: Invalid value: ", 1, true) or request.message:find("Env:", 1, true) or request.message:find("\034Env\034:", 1, true) or request.message:find("\034env\034:", 1, true) or request.message:find(".env[name=", 1, true) or request.message:find("pod updates may not change fields", 1, true)) end },
 }
 
 local ESCAPES = { b = "\b", f = "\f", n = "\n", r = "\r", t = "\t" }
