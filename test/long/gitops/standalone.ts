@@ -98,7 +98,7 @@ async function holdAndLift(m: Management): Promise<void> {
   assert.match(await m.follow(GUIDE, 'audit-policy resume'), /no longer on hold/);
   await waitUntilRunning(m, 3);
 
-  for (const part of ['propagation=Hold', 'paused=true']) await m.follow(GUIDE, part);
+  await m.follow(GUIDE, 'paused=true');
   await m.follow('docs/quick-start/k0rdent.md', 'kubectl label');
   await m.pushUnrelated(ROLLOUT);
   await m.follow(GUIDE, 'paused-');
