@@ -36,5 +36,4 @@ spec:
       repository: registry.example.com/audit-policy-operator # Change: where you have pushed the image.
     crds:
       standaloneClusterDeployment: true # Change to false where KCM runs.
-    injection:
-      enabled: false # Change to true to inject policies into labelled KubeadmControlPlanes. That needs Kubernetes 1.36.
+    injection: {enabled: false} # Change to true to inject policies into labelled KubeadmControlPlanes. That needs Kubernetes 1.36.

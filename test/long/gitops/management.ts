@@ -57,6 +57,7 @@ export class Management {
         .replaceAll('timeout: 5m', 'timeout: 30s');
       repository.write(file, text);
     }
+    repository.edit('operator/operator.yaml', /^ {4}injection: .*\n/m, '');
     for (const line of [`manager: {rollDeadline: ${rollDeadline}}`, ...operatorValues])
       repository.edit('operator/operator.yaml', '  values:\n', `$&    ${line}\n`);
     repository.commit();
