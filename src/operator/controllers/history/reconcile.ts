@@ -39,7 +39,7 @@ async function recordState(options: Options, observed: Observed, signal: AbortSi
   const before = parseHistory(stored?.history?.text);
   const fromMs = Math.max(firstSeenMs, cache.unreachableUntil ?? 0) - 1000;
   const history = extendHistory(before, observed, { fromMs, untilMs: fromMs + settings.pollIntervalMs });
-  if ((history === before && !lacksOwner(stored, uid)) || !isObjectName(target.name)) return;
+  if ((history === before && !isOwnerMissing(stored, uid)) || !isObjectName(target.name)) return;
   const body = buildHistory(observed, history, stored);
   const method = stored ? 'mergePatch' : 'create';
   if (isObserver(observed)) await storeObservedRevision(options, observed, signal);
@@ -66,7 +66,7 @@ async function recordAbsence(
   if (sent) cache.revisions.upsert(readStoredRevision(object));
 }
 
-function lacksOwner(stored: StoredRevision | undefined, uid: string): boolean {
+function isOwnerMissing(stored: StoredRevision | undefined, uid: string): boolean {
   return stored?.history?.ownerUids.includes(uid) === false;
 }
 
