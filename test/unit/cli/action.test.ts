@@ -115,6 +115,15 @@ describe('action.yml', () => {
     expect(captureArguments(args)).toEqual(expected);
   });
 
+  test('by default, the GitHub action gives the options of lint only to lint', () => {
+    const requirement =
+      'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Request\n  resources: [{resources: [pods]}]\n';
+    folder.write('floor/minimum.yaml', requirement);
+    expect(runAction({ args: 'good --minimum floor/minimum.yaml' }).status).toBe(1);
+    expect(runAction({ args: '--fail-on=never --minimum floor/minimum.yaml good' }).status).toBe(0);
+    rmSync(join(folder.path, 'floor'), { recursive: true });
+  });
+
   test('the GitHub action accepts a folder name that contains a space', () => {
     folder.write('my policies/policy.yaml', readFileSync(join(folder.path, 'good/policy.yaml'), 'utf8'));
     const { status, stdout } = runAction({ args: '"my policies"' });
