@@ -178,3 +178,11 @@ test.each([
     expected === 0 ? 'object' : 'string',
   ]);
 });
+
+test.each([
+  ['minimum.yaml', 0],
+  ['policy.yaml', 1],
+])('without options, a generated minimum in the file %s gives the exit code %d', async (file, code) => {
+  const path = folder.write(`generated/${file}`, (await run(['generate', 'minimum-cis'])).out);
+  expect((await run(['lint', path])).code).toBe(code);
+});
