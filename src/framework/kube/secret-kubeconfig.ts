@@ -19,15 +19,17 @@ const FORBIDDEN_FIELDS: Readonly<Record<string, string>> = {
 /**
  * Parses an untrusted kubeconfig, such as the one in a cluster's Secret. The kubeconfig must be self-contained.
  * @param source identifies the kubeconfig in error messages. Errors never quote the kubeconfig, because it contains a private key.
+ * @param advice follows each error message
  * @throws KubeError InvalidResponse
  */
 export function loadSecretConnection(
   text: string,
   source: string,
   env: Readonly<Record<string, string | undefined>> = {},
+  advice = '',
 ): Connection {
   const invalid = (why: string): KubeError =>
-    new KubeError({ code: 'InvalidResponse', message: `${source}: ${why}. Use --child-kubeconfig` });
+    new KubeError({ code: 'InvalidResponse', message: `${source}: ${why}${advice}` });
   const config = parseYaml(text);
   const findEntry = (kind: string, name: string | undefined): unknown => {
     const entry = getList(config, `${kind}s`).find(

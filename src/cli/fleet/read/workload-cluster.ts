@@ -15,7 +15,7 @@ export interface ClusterAccess {
   kubeconfig: string;
 }
 
-/** Reads the kubeconfig that Cluster API stores in a Secret. @param advice follows the message if the Secret is missing */
+/** Reads the kubeconfig that Cluster API stores in a Secret. @param advice follows the message if the Secret is missing or invalid */
 export async function readClusterAccess(
   client: KubeClient,
   { name, namespace }: NamespacedName,
@@ -31,7 +31,7 @@ export async function readClusterAccess(
       message: `${kubeconfig}: not found, or without key "value"${advice}`,
     });
   return {
-    connection: loadSecretConnection(Buffer.from(value, 'base64').toString(), kubeconfig, env),
+    connection: loadSecretConnection(Buffer.from(value, 'base64').toString(), kubeconfig, env, advice),
     kubeconfig,
   };
 }

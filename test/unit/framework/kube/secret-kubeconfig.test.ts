@@ -73,6 +73,6 @@ test.each([
   [kubeconfig().replace('"name":"admin"', '"name":"eve"'), 'user'],
 ])('rejects the kubeconfig "%s" because it has no %s', (text, kind) =>
   expect(() => loadSecretConnection(text, SOURCE)).toThrow(
-    new Error(`${SOURCE}: its current context has no ${kind}. Use --child-kubeconfig`),
+    new Error(`${SOURCE}: its current context has no ${kind}`),
   ),
 );
