@@ -47,12 +47,10 @@ export async function warnAboutUnshippedLogs(
     return state === 'shipped' ? object?.nodeLog === undefined : state !== 'forbidden';
   });
   // The advice for a missing proof names its cluster, so one example stands for all.
-  const groups = Map.groupBy(unshipped, (facts) => describeMissingProof(facts).split('"')[0]);
-  return [...groups.values()].map((group) => {
-    const names = listNames(
-      group.map(({ deployment }) => deployment),
-      true,
-    );
-    return `${names}: the store is not known to have the audit log. ${group.slice(0, 1).map(describeMissingProof).join()}`;
-  });
+  const advised = unshipped.map((facts) => ({ ...facts.deployment, advice: describeMissingProof(facts) }));
+  const groups = Map.groupBy(advised, ({ advice }) => advice.split('"')[0]);
+  return [...groups.values()].map(
+    (group) =>
+      `${listNames(group, true)}: the store is not known to have the audit log. ${group[0]?.advice ?? ''}`,
+  );
 }
