@@ -63,7 +63,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_PROPAGATION,
     'ClusterAuditPolicy',
     '`Hold`, `Immediate`',
-    '`Hold` keeps an edit from the clusters that run an older revision. Set it to [stop a rollout](../rollouts.md#stop-a-bad-edit), or together with an edit that must not start yet. Running updates finish. `Immediate` changes all clusters simultaneously, **without a canary**, and despite waves and `--max-concurrent-changes`. Windows and halts still apply. Any other value counts as `Hold`.',
+    '`Hold` keeps the latest revision from running clusters. Set it to [stop a rollout](../rollouts.md#stop-a-bad-edit), or together with an edit that must not start yet. Running updates finish. `Immediate` changes all clusters simultaneously, **without a canary**, and despite waves and `--max-concurrent-changes`. Windows and halts still apply. Any other value counts as `Hold`.',
   ],
   [
     ANNOTATION_POLICY,

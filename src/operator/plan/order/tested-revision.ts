@@ -1,3 +1,4 @@
+import { getPropagation } from '../objects/audit-policy.ts';
 import { NO_POLICY } from '../objects/changes.ts';
 import type { Observed } from '../types.ts';
 import type { FleetIndex } from './summary.ts';
@@ -7,14 +8,16 @@ import type { FleetIndex } from './summary.ts';
  * cluster's wave. Only its own namespace counts, or a tenant could choose the rules of another tenant's cluster.
  */
 export function findTestedRevision(
-  { deployment: { namespace, wave }, predecessor, target }: Observed,
+  { deployment: { namespace, wave }, policy, predecessor, target }: Observed,
   desired: string,
   fleet: FleetIndex,
 ): string | undefined {
   if (target === undefined || target.policyRef !== undefined) return undefined;
   const { halt, highestRunningWave, listBehind, lowestWave } = fleet.summary(namespace, desired);
+  const isHeld = policy !== undefined && getPropagation(policy) === 'Hold';
+  const hasArrived = !isHeld && Math.min(highestRunningWave, lowestWave) >= wave;
   // A rebuilt cluster continues with the revision that it had.
-  const isDue = Math.min(highestRunningWave, lowestWave) >= wave || predecessor?.sha256?.startsWith(desired);
+  const isDue = hasArrived || predecessor?.sha256?.startsWith(desired);
   if (halt === undefined && isDue) return undefined;
   const { maxPolicyBytes: limit = Infinity } = target;
   return listBehind(namespace)

@@ -83,11 +83,11 @@ describe('a revision that broke cluster "c"', () => {
   ])('%s', (_case, given, expected) => expect(describeOutcome(given)).toBe(expected));
 });
 
-describe('changes that are delivered even when propagation is set to Hold', () => {
+describe('other changes of a running cluster that wait when propagation is set to Hold', () => {
   test.each([
     ['a first delivery', observed({ policy: policy(REQUEST, { 'auditpolicy.dev/propagation': 'Hold' }) })],
     ['a changed reference', edited('Hold', { configMap: FROM_OTHER_POLICY })],
-  ])('%s', (_case, given) => expect(describeOutcome(given)).toBe('started'));
+  ])('%s', (_case, given) => expect(describeOutcome(given)).toBe('ChangeHeld'));
 });
 
 test('while an edit is pending, a modified ConfigMap is restored to the deployed revision', () => {
@@ -211,7 +211,9 @@ describe('when another writer removes the old hash from the HelmRelease values w
       { 'auditpolicy.dev/helmrelease-before': 'hr-uid/1' },
     ],
   ])('a pending edit is delivered immediately when %s', (_case, annotations) =>
-    expect(describeOutcome(bare(annotations))).toBe('started'),
+    expect(planCluster(bare(annotations, 'Immediate'), settings).actions).toContainEqual(
+      expect.objectContaining({ type: 'SetPolicyRef', hash: desired.hash }),
+    ),
   );
 
   test('the desired hash is restored after another writer removes it, even if the ConfigMap was also modified', () => {
