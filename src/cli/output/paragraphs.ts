@@ -27,7 +27,7 @@ export function splitMessage(message: string, namespace: string): Paragraph[] {
 }
 
 const NAMESPACED_VERBS =
-  /^kubectl (?:audit-policy|get|(?:annotate(?: --overwrite)?|label|patch|delete) (?:clusterdeployment|cluster|helmrelease|machine|pod|\w+controlplane)s?(?:\.[\w.-]+)?) /;
+  /^kubectl (?:audit-policy|get|(?:annotate(?: --overwrite)?|label|patch|delete) (?:clusterdeployment|cluster|configmap|helmrelease|machine|pod|\w+controlplane)s?(?:\.[\w.-]+)?) /;
 const SAFE_FLAG = /^(?:-p|--(?:overwrite|hash|to|type=\w+|field-manager=[\w-]+))$/;
 
 function isConfined(command: string, namespace: string): boolean {

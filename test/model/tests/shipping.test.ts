@@ -217,6 +217,31 @@ describe('a guard that holds a node', () => {
       await s.passUntil(() => s.hasArrived('later'));
     }));
 
+  test.each([3, 10])(
+    'stops further clusters after a drain timeout of %d minutes, until a user continues',
+    (minutes) =>
+      hold(
+        async (s) => {
+          await s.pass(minutes + 1);
+          s.cluster('held').cannotDrainUntil = 0;
+          await s.passUntil(() => s.hasArrived('held'));
+          await s.model.kill();
+          s.model.start();
+          s.model.editDeployment('later', { isPaused: false });
+          await s.pass(120);
+          expect([s.written('later'), s.model.clustersAwaitingCanary]).toEqual(['A', 1]);
+          expect(await printLogWarnings(s.model)).toContain(
+            '  kubectl annotate configmap -n ns held-audit-policy auditpolicy.dev/guard-expired-',
+          );
+          const path = '/api/v1/namespaces/ns/configmaps/held-audit-policy';
+          const removal = { metadata: { annotations: { 'auditpolicy.dev/guard-expired': null } } };
+          s.model.api.put(path, mergePatch(s.model.api.objects.get(path), removal));
+          await s.passUntil(() => s.hasArrived('later'));
+        },
+        { deletion: { nodeDrainTimeoutSeconds: minutes * 60 } },
+      ),
+  );
+
   test('is released with unship once the set is gone', () =>
     hold(async (s) => {
       s.model.shipping.setStore('ns', undefined);

@@ -43,10 +43,9 @@ export function formatLogWarnings(items: readonly ClusterState[]): string {
 
 /** The operator's message names a guard only during an update, and up to a minute later. */
 function warnAboutGuard(cluster: ClusterState): Paragraph[] {
-  const { guard, message, namespace } = cluster;
-  return guard && !message.includes(guard.pod)
-    ? splitMessage(`${toKey(cluster)}: ${guard.message}`, namespace)
-    : [];
+  const { expiredGuard, guard, message, namespace } = cluster;
+  const warning = guard && !message.includes(guard.pod) ? guard.message : expiredGuard;
+  return warning === undefined ? [] : splitMessage(`${toKey(cluster)}: ${warning}`, namespace);
 }
 
 function toKey({ name, namespace }: ClusterState): string {
