@@ -74,7 +74,10 @@ export async function checkPermissions(client: KubeClient, options: PermissionsO
     const message = `${title}: is missing ${missing.join(', ')}`;
     const effects = new Set(denied.map((each) => describeLimitedWork(each, options)));
     if (locked.length > 0 || effects.has(undefined)) return failed(CHECK, message);
-    return warn(CHECK, `${message}. ${[...effects].join(' ')} Add the permissions to its role`);
+    return warn(
+      CHECK,
+      `${message}. ${[...effects].join(' ')} An upgrade of the chart adds them. If you manage its role yourself, add them there`,
+    );
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
     return reportSkipped(CHECK, title, error.message, 'matters');
