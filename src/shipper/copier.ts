@@ -1,4 +1,3 @@
-import { dirname } from 'node:path';
 import type { Logger } from '../framework/observability/logger.ts';
 import { findLogs, isPodLog } from './find-logs.ts';
 import { LogReader, type SavedLog, type Sink } from './log-reader.ts';
@@ -94,7 +93,7 @@ export class Copier {
   }
 
   async #copyLog(path: string, log: { paths: string[]; list: () => string[] } | undefined): Promise<void> {
-    const { logger, node, onCopied, signal, state } = this.#options;
+    const { folders, logger, node, onCopied, signal, state } = this.#options;
     const reader = this.#readers.get(path) ?? new LogReader(path);
     this.#readers.set(path, reader);
     const sink: Sink = {
@@ -114,7 +113,8 @@ export class Copier {
       onDamage: (error) =>
         logger.error({ log: path, err: error }, 'skipped the rest of a damaged compressed file'),
     };
-    const { paths, list } = log ?? { paths: [], list: () => findLogs(dirname(path), node).get(path) ?? [] };
+    const listAnywhere = () => folders.flatMap((folder) => findLogs(folder, node).get(path) ?? []);
+    const { paths, list } = log ?? { paths: [], list: listAnywhere };
     // During a rotation, a log can have no file for a moment.
     if (!log && list().length > 0) return;
     await reader.copy(paths, list, sink);

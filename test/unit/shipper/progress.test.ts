@@ -48,3 +48,13 @@ test("a log's own path selects its rotated files, and no other log of its folder
   const log = join(rig.root, 'logs/audit.log');
   expect([...findLogs(log, 'node-1')].map(([path, paths]) => [path, paths.length])).toEqual([[log, 2]]);
 });
+
+test('a log that is no longer selected does not keep the others from counting as shipped', async () => {
+  using rig = new Rig();
+  writeFileSync(join(rig.root, 'logs/other.log'), 'text\n');
+  rig.write('{}\n');
+  await rig.ship();
+  rig.source = 'logs/audit.log';
+  rig.kill();
+  expect(await catchesUp(rig)).toBe(true);
+});

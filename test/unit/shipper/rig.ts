@@ -40,6 +40,8 @@ export class Rig implements Disposable {
   readonly stored: string[] = [];
   answer: (events: readonly string[]) => Answer = () => ACCEPTED;
   freeShare = (): number => 1;
+  /** The folder or file that the next process reads. */
+  source = 'logs';
   state!: State;
   copier!: Copier;
   sender!: Sender;
@@ -113,7 +115,7 @@ export class Rig implements Disposable {
     const state = (this.state = new State(join(this.root, 'state'), () => this.freeShare()));
     const [logger, { signal }] = [createLogger('silent'), new AbortController()];
     this.copier = new Copier({
-      folders: [join(this.root, 'logs')],
+      folders: [join(this.root, this.source)],
       node: 'node-1',
       state,
       logger,
