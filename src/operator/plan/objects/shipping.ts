@@ -38,9 +38,8 @@ function listSettings(workloads: string): string[] {
 /** Reports whether a shipper with these arguments reads a file of its node. */
 export function readsLog(args: readonly string[], log: string): boolean {
   const folder = posix.dirname(log);
-  return [`--file=${NODE_ROOT}${log}`, `--folder=${folder}`, `--folder=${NODE_ROOT}${folder}`].some((arg) =>
-    args.includes(arg),
-  );
+  const folders = log.endsWith('.log') ? [`--folder=${folder}`, `--folder=${NODE_ROOT}${folder}`] : [];
+  return [`--file=${NODE_ROOT}${log}`, ...folders].some((arg) => args.includes(arg));
 }
 
 /** Returns the digest of the proof's ConfigMap that Cluster API has applied to a cluster, if any. */

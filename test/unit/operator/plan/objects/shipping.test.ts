@@ -25,6 +25,7 @@ test.each([
   ['a kubelet and a file', '/var/log/a.log', ['--enable-worker'], true],
   ['no kubelet', '/var/log/a.log', [], false],
   ['no file', '-', ['--enable-worker'], false],
+  ['a file that the shipper cannot find', '/var/log/a.json', ['--enable-worker'], false],
 ])('k0s with %s', (_, path, args, canShip) =>
   expect(
     findShippingObstacle('K0sControlPlane', readK0s({ ...POLICY, 'audit-log-path': path }, args)) ===
