@@ -1,6 +1,9 @@
+import { compareVersions } from '../../../policy/kubernetes-version.ts';
+import { determineTargetVersion } from '../facts/version.ts';
 import { getPropagation } from '../objects/audit-policy.ts';
 import { NO_POLICY } from '../objects/changes.ts';
-import type { Observed } from '../types.ts';
+import type { Observed, PlanSettings } from '../types.ts';
+import type { FleetMember } from './member.ts';
 import type { FleetIndex } from './summary.ts';
 
 /**
@@ -8,22 +11,40 @@ import type { FleetIndex } from './summary.ts';
  * cluster's wave. Only its own namespace counts, or a tenant could choose the rules of another tenant's cluster.
  */
 export function findTestedRevision(
-  { deployment: { namespace, wave }, policy, predecessor, target }: Observed,
+  observed: Observed,
   desired: string,
   fleet: FleetIndex,
+  settings: PlanSettings,
 ): string | undefined {
+  const {
+    deployment: { namespace, wave },
+    policy,
+    predecessor,
+    target,
+  } = observed;
   if (target === undefined || target.policyRef !== undefined) return undefined;
   const { halt, highestRunningWave, listBehind, lowestWave } = fleet.summary(namespace, desired);
-  const isHeld = policy !== undefined && getPropagation(policy) === 'Hold';
-  const hasArrived = !isHeld && Math.min(highestRunningWave, lowestWave) >= wave;
+  const isStopped = halt !== undefined || (policy !== undefined && getPropagation(policy) === 'Hold');
+  if (!isStopped && Math.min(highestRunningWave, lowestWave) >= wave) return undefined;
   // A rebuilt cluster continues with the revision that it had.
-  const isDue = hasArrived || predecessor?.sha256?.startsWith(desired);
-  if (halt === undefined && isDue) return undefined;
-  const { maxPolicyBytes: limit = Infinity } = target;
+  if (halt === undefined && predecessor?.sha256?.startsWith(desired)) return undefined;
+  // A neighbour that returns to the desired revision runs a withdrawn revision. A neighbour that the rollout has passed may run a very old one.
+  const isCurrent = ({ finished, wave }: FleetMember) =>
+    !finished.has(desired) && (isStopped || wave > highestRunningWave || wave >= lowestWave);
   return listBehind(namespace)
-    .filter(
-      ({ latestHash, maxPolicyBytes = Infinity }) => latestHash !== NO_POLICY && maxPolicyBytes <= limit,
-    )
+    .filter((member) => isCurrent(member) && canRunRevision(observed, member, settings))
     .sort((a, b) => b.wave - a.wave || a.key.localeCompare(b.key))
     .find(({ latestHash }) => fleet.summary(namespace, latestHash).halt === undefined)?.latestHash;
+}
+
+/** Reports whether a cluster's delivery path and Kubernetes version accept its neighbour's latest revision. */
+function canRunRevision(observed: Observed, neighbour: FleetMember, settings: PlanSettings): boolean {
+  const { latestHash, maxPolicyBytes = Infinity, oldestVersion } = neighbour;
+  if (latestHash === NO_POLICY || maxPolicyBytes > (observed.target?.maxPolicyBytes ?? Infinity))
+    return false;
+  const { version } = determineTargetVersion(
+    { ...observed, runningVersion: observed.controlPlaneStatus?.controlPlane?.version },
+    settings.assumedVersion,
+  );
+  return oldestVersion === undefined || compareVersions(version, oldestVersion) >= 0;
 }
