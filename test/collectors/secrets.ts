@@ -12,7 +12,7 @@ const PODS = '/api/v1/namespaces/default/pods';
 /** Base64 of "stored-value". */
 const STORED = 'c3RvcmVkLXZhbHVl';
 export const SECRET_VALUE = new RegExp(`${STORED}|typed-value`);
-export const ENV_VALUE = /env-value/;
+export const ENV_VALUE = /env-value|\b918273\b/;
 
 const PATCH_TYPES = ['merge-patch+json', 'strategic-merge-patch+json', 'apply-patch+yaml'];
 const secret = (data: object) => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'db' }, data });
@@ -42,7 +42,18 @@ function buildPod(env: unknown) {
 function listWrites(): [method: string, path: string, body: unknown, type?: string][] {
   const bad = secret({ user: 'typed-value!' });
   const env = '/spec/template/spec/containers/0/env';
-  const byHand = { containers: [{ name: 'web', env: [{ value: 'env-value', name: 'NEW' }] }] };
+  const byHand = {
+    containers: [
+      {
+        name: 'web',
+        env: [
+          { value: 'env-value', name: 'NEW' },
+          { name: 'NODE', valueFrom: null, value: 'env-value' },
+          { $patch: 'merge', name: 'OTHER', value: 'env-value' },
+        ],
+      },
+    ],
+  };
   return [
     ...PATCH_TYPES.map((type): [string, string, unknown, string] => ['PATCH', `${SECRETS}/db`, bad, type]),
     ['PATCH', `${SECRETS}/db`, [{ op: 'add', path: '/data/user', value: 'typed-value!' }], 'json-patch+json'],
@@ -66,9 +77,14 @@ function listWrites(): [method: string, path: string, body: unknown, type?: stri
     ],
     ['POST', PODS, buildPod(listEnv('env-value'))],
     ['PATCH', `${PODS}/web`, buildPod(listEnv('new-env-value')), 'strategic-merge-patch+json'],
-    ...[{ PASSWORD: 'env-value' }, ['PASSWORD=env-value']].flatMap((malformed) => [
+    ...[
+      { PASSWORD: 'env-value' },
+      ['PASSWORD=env-value'],
+      [{ value: 'env-value' }],
+      [{ name: 'PASSWORD', value: 918273 }],
+    ].flatMap((malformed) => [
       ['POST', PODS, buildPod(malformed)] as [string, string, unknown],
-      ...['merge-patch+json', 'apply-patch+yaml'].map((type): [string, string, unknown, string] => [
+      ...PATCH_TYPES.map((type): [string, string, unknown, string] => [
         'PATCH',
         `${PODS}/web`,
         buildPod(malformed),

@@ -15,10 +15,19 @@ export function listQuoteRules(keepsEnv: boolean): QuoteRule[] {
   // A patch that cannot be decoded is quoted with the whole stored object. An immutable Pod template is quoted with its env, and a Pod as a diff.
   const envQuotes = ['Env:', '"Env":', '"env":', '.env[name=', 'pod updates may not change fields'];
   const messages = ['patch: Invalid value: ', ...(keepsEnv ? [] : envQuotes)];
-  // The patterns below cannot blank an env that is not a list of names and values.
+  // The patterns below cannot blank an env that is not a list of names and strings. A failed strategic merge quotes such lists as Go maps.
   const malformedEnv: QuoteRule = {
     resources: [],
-    messages: ['.env: ', '.env of type', 'env:map['],
+    messages: [
+      '.env: ',
+      '.env of type',
+      'env:map[',
+      '.env.value of type',
+      '].value: expected string',
+      '].name: Required value',
+      '[map[name:',
+      'map[value:',
+    ],
     bodies: ['requestObject', 'responseObject'],
   };
   return [
@@ -53,10 +62,11 @@ export const ENV_PATTERNS: readonly EnvPattern[] = [
 function buildEnvPattern(quote: string, text: string): EnvPattern {
   const path = String.raw`'path':'[^"\\]*/env/[0-9]+/value'`;
   const op = `(?:'op':'[a-z]+',)?`;
+  const unset = `(?:'valueFrom':null,)?`;
   const source = [
     String.raw`('(?:sysctls|options)':\[[^\]]*)`,
-    `([{]'name':'${text}','value':')${text}('(?:[}]|,'valueFrom'))`,
-    `([{]'value':')${text}(','name':'${text}'[}])`,
+    `('name':'${text}',${unset}'value':')${text}`,
+    `('value':')${text}(',${unset}'name':)`,
     `(${path},${op}'value':')${text}`,
     `('value':')${text}(',${op}${path})`,
   ].join('|');
