@@ -1,6 +1,7 @@
 import type { Observed } from '../../../operator/plan/types.ts';
 import { observeInFleet } from './fleet-state.ts';
 import { forecastEditImpact, type EditImpact } from './forecast.ts';
+import { listNames } from '../names.ts';
 import type { OperatorDeployment } from '../read/operator-deployment.ts';
 import { findServingOperator, resolveSettings, type OperatorSettings } from '../read/operator-settings.ts';
 import type { Fleet } from '../read/read-fleet.ts';
@@ -18,10 +19,16 @@ export async function forecastClusters(
   affected: readonly { key: string; namespace: string }[],
   { changed, pruned }: { changed: ReadonlySet<string>; pruned?: ReadonlySet<string> },
   options: AssumedVersionOption,
-): Promise<{ clusters: EditImpact[]; settings: SettingsByNamespace; warnings: string[] }> {
+): Promise<{
+  clusters: EditImpact[];
+  settings: SettingsByNamespace;
+  warnings: string[];
+  blindSpots: string[];
+}> {
   const { isReferencePruned } = fleet.cache;
   const clusters: EditImpact[] = [];
   const warnings: string[] = [];
+  const assumedToShip: EditImpact[] = [];
   const settings = new Map<string, OperatorSettings>();
   for (const [operator, served] of Map.groupBy(affected, ({ namespace }) =>
     findServingOperator(operators, namespace),
@@ -30,7 +37,8 @@ export async function forecastClusters(
     const keys = [...new Set(served.map(({ key }) => key))].sort();
     const isServed = (namespace: string) => findServingOperator(operators, namespace) === operator;
     const forecast = await observeInFleet(fleet, keys, resolved.settings, operator && isServed, pruned);
-    const impacts = forecast.clusters.flatMap((observed) => {
+    const impacts = forecast.clusters.flatMap((read) => {
+      const observed = assumeShipped(read);
       const { key, namespace } = observed.deployment;
       settings.set(namespace, resolved);
       const impact = forecastEditImpact(observed, {
@@ -38,6 +46,7 @@ export async function forecastClusters(
         isReferencePruned,
         isChanged: changed.has(key),
       });
+      if (observed !== read && impact?.willRoll) assumedToShip.push(impact);
       return impact ? { impact, key, observed } : [];
     });
     const ordered = impacts.filter(({ impact }) => followsWaves(impact)).map(({ observed }) => observed);
@@ -52,7 +61,22 @@ export async function forecastClusters(
       });
     warnings.push(...stalls, ...warnAboutOrder(unguarded, forecast));
   }
-  return { clusters, settings, warnings };
+  return { clusters, settings, warnings, blindSpots: warnAboutHiddenProof(assumedToShip) };
+}
+
+/** The operator can usually read a proof of shipping that the user cannot, so the update must not be ruled out. */
+function assumeShipped<T extends Observed>(observed: T): T {
+  const { controlPlaneStatus: status } = observed;
+  return status?.shipping === 'forbidden'
+    ? { ...observed, controlPlaneStatus: { ...status, shipping: 'shipped' } }
+    : observed;
+}
+
+function warnAboutHiddenProof(clusters: readonly EditImpact[]): string[] {
+  if (clusters.length === 0) return [];
+  return [
+    `The forecast is incomplete, because it cannot tell whether ${listNames(clusters, true)} would wait for shipping. Use an account that may get ClusterResourceSets and ClusterResourceSetBindings.`,
+  ];
 }
 
 function isAfterCanaryWave({ deployment, fleet, policy }: Observed): boolean {

@@ -83,7 +83,7 @@ export async function forecastCommit(commit: Commit, io: Pick<Io, 'err'>): Promi
     ...forecast,
     warnings: [...warnings],
     denials: [...applied.denials, ...warnAboutPrunedPolicies(live, manifests, pruner)],
-    blindSpots: [...(flux?.blindSpots ?? []), ...warnAboutControlPlanes(manifests)],
+    blindSpots: [...(flux?.blindSpots ?? []), ...forecast.blindSpots, ...warnAboutControlPlanes(manifests)],
     assumptions: [
       ...listAssumptions(commit, operators, forecast.clusters),
       ...(mayLackPolicy ? ['the admission policies that can deny a ClusterDeployment without a policy'] : []),

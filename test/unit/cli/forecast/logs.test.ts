@@ -32,3 +32,10 @@ test.each([
     expect(formatFleetDiff(diff)).toMatch(/^ +kubectl audit-policy enrol .*--store/m);
   }),
 );
+
+test('an account that cannot read the proof gets an incomplete forecast that counts the updates', () =>
+  withSite({ traits: { hasClass: true } }, [NEEDED], async (site) => {
+    for (const cluster of site.model.clusters.values()) site.model.shipping.setUp(cluster);
+    const { blindSpots, clusters } = await site.diff({ rules: 'edit' }, { forbidden: '/clusterresourceset' });
+    expect([blindSpots?.length, clusters.map(({ willRoll }) => willRoll)]).toEqual([1, [true, true, true]]);
+  }));

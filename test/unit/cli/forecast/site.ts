@@ -45,6 +45,8 @@ export interface SiteOptions {
 /** A tenant can read only `namespace`. */
 export interface View extends Partial<FleetDiffOptions> {
   isTenant?: boolean;
+  /** A part of the paths that the user may not read. */
+  forbidden?: string;
 }
 
 const buildSpec = (rules: Rules) => ({
@@ -167,6 +169,7 @@ export class Site {
     if (/^\/apis\/[^/]+\/[^/]+$/.test(path)) return { resources: served.map((name) => ({ name })) };
     if (
       path.endsWith('/customresourcedefinitions') ||
+      (view.forbidden !== undefined && path.includes(view.forbidden)) ||
       (view.isTenant && !path.includes(`/namespaces/${view.namespace ?? ''}/`))
     )
       throw new KubeError({ code: 'Forbidden', message: path });
