@@ -197,3 +197,15 @@ test('a log beside a webhook is shipped too, and its cluster waits only once it 
   await fleet.shell('kubectl label clusters.cluster.x-k8s.io -n team falco auditpolicy.dev/shipping=enabled');
   expect(await isWaiting()).toBe(true);
 });
+
+test('a cluster whose policy may record credentials gets a label command of its own, after a warning', async () => {
+  await enrolElsewhere('broad/one');
+  await enrolElsewhere('plain/two');
+  await fleet.shell(`kubectl audit-policy generate baseline --name own -n broad | kubectl apply -f - &&
+    kubectl annotate clusterauditpolicy -n broad own auditpolicy.dev/accepted-gaps=records-secrets-50fc0cd5`);
+  const { out } = await enrol('audit', '-A');
+  const [ordinary, exposed] = out.split('credentials', 2);
+  expect(ordinary).toMatch(/kubectl label .* -n plain two /);
+  expect(ordinary).not.toMatch(/kubectl label .*(?:-n broad|--all)/);
+  expect(exposed).toMatch(/kubectl label .* -n broad one /);
+});

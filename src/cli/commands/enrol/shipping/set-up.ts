@@ -1,9 +1,11 @@
+import { parseGapIds } from '../../../../analysis/lint/enforcement/acceptance.ts';
 import { RESOURCE_SETS } from '../../../../api/kinds.ts';
 import { FLUX_SAFE_FLAG, SHIPPING_SELECTOR } from '../../../../api/names.ts';
 import { SHIPPING } from '../../../../api/shipping.ts';
 import { isKubeError } from '../../../../framework/kube/errors.ts';
 import { listAll } from '../../../../framework/kube/list-all.ts';
 import { findShippingObstacle } from '../../../../operator/plan/facts/shipping.ts';
+import type { ClusterAuditPolicy } from '../../../../operator/plan/objects/audit-policy.ts';
 import { readObjectMeta } from '../../../../operator/plan/objects/object-meta.ts';
 import { nameProof } from '../../../../operator/plan/objects/shipping.ts';
 import { formatList } from '../../../../text/format.ts';
@@ -64,11 +66,13 @@ export async function listLiveSets({ client }: Session, { namespace }: Survey): 
 /**
  * @param clusters the clusters that have or get a ClusterDeployment
  * @param shipping the namespaces that have the set in the folder, and in the management cluster
+ * @param policy the folder's policy
  */
 export function planShipping(
   clusters: readonly SurveyedPlane[],
   shipping: { own: ReadonlySet<string>; live: readonly string[] },
   survey: Survey,
+  policy: ClusterAuditPolicy,
 ): ShippingPlan {
   const byObstacle = Map.groupBy(clusters, findObstacle);
   const able = byObstacle.get(undefined) ?? [];
@@ -92,7 +96,29 @@ export function planShipping(
       `A folder already ships the logs of namespace ${formatList(foreign)}, so this folder does not. Change the address or the image there. If it was this folder, list "../../${SHIPPING_FOLDER}" in the namespace's kustomization again.`,
     );
   const logs = able.flatMap(({ plane }) => (plane?.nodeLog?.startsWith('/') ? plane.nodeLog : []));
-  return { namespaces: free, logs: [...new Set(logs)].sort(), warnings, steps: suggestLabels(able, survey) };
+  const { exposed = [], safe = [] } = Object.groupBy(able, (each) =>
+    mayRecordCredentials(each, survey, policy) ? 'exposed' : 'safe',
+  );
+  const steps = [
+    ...suggestLabels('A cluster ships its log once it has a label, which restarts nothing:', safe, survey),
+    ...suggestLabels(CREDENTIALS_STEP, exposed, survey),
+  ];
+  return { namespaces: free, logs: [...new Set(logs)].sort(), warnings, steps };
+}
+
+const CREDENTIALS_STEP =
+  'The next clusters may record credentials, because a policy of their namespace accepts that gap. The shipper would send those too. Label them only if the store may have them, or is a gateway that filters them:';
+
+/** A user may have accepted that gap only because a collector removes the credentials before the store. */
+function mayRecordCredentials(
+  { cluster, unenrolledKey }: SurveyedPlane,
+  { cache }: Survey,
+  own: ClusterAuditPolicy,
+): boolean {
+  const live = cache.policies.byIndex('namespace', cluster.namespace);
+  return (unenrolledKey === undefined ? live : [own]).some(({ gapAnnotation }) =>
+    parseGapIds(gapAnnotation).some((id) => id.startsWith('records-')),
+  );
 }
 
 /** A tenant chooses the path, which becomes a mount and an argument in every cluster. */
@@ -105,7 +131,11 @@ function findObstacle({ cluster, plane }: SurveyedPlane): string | undefined {
   );
 }
 
-function suggestLabels(able: readonly SurveyedPlane[], { cache, namespace }: Survey): Paragraph[] {
+function suggestLabels(
+  lead: string,
+  able: readonly SurveyedPlane[],
+  { cache, namespace }: Survey,
+): Paragraph[] {
   const unlabelled = able.map(({ cluster }) => cluster).filter(({ hasShippingLabel }) => !hasShippingLabel);
   if (unlabelled.length === 0) return [];
   const targets =
@@ -115,7 +145,7 @@ function suggestLabels(able: readonly SurveyedPlane[], { cache, namespace }: Sur
           ([own, each]) => `-n ${own} ${each.map(({ name }) => name).join(' ')}`,
         );
   return [
-    'A cluster ships its log once it has a label, which restarts nothing:',
+    lead,
     ...targets.map((target) => ({
       command: `kubectl label clusters.cluster.x-k8s.io ${target} ${SHIPPING_SELECTOR} --overwrite ${FLUX_SAFE_FLAG}`,
     })),
