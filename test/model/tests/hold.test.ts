@@ -40,7 +40,8 @@ describe('a hold of a rollout that has passed its canary', () => {
       s.model.editDeployment('canary', { policy: 'q' });
       await s.passUntil(() => s.hasArrived('canary'));
       s.model.editDeployment('canary', { policy: 'p' });
-      await s.passUntil(() => s.written('canary') === 'B');
+      await s.pass(30);
+      expect(s.written('canary')).toBe('B');
     }));
 
   test('stops the first policy of a running cluster', () =>
