@@ -128,7 +128,7 @@ export const PASSAGES: Readonly<Record<string, readonly Passage[]>> = {
         'This installs the plugin and its completion. Without Node.js, download the executable from [the release](<url>/releases/tag/v<version>), and put it on your PATH as `kubectl-audit_policy`. Only Linux is tested.',
     },
     {
-      before: `No image is published yet, so build one and push it to your registry. Set \`--platform\` to that of the management cluster's nodes, also on Apple silicon. This command is untested:
+      before: `No image is published yet, so build one and push it to your registry. In \`--platform\`, list the platforms of the management cluster and of all control-plane nodes, which run the shipper. This command is untested:
 
 \`\`\`console
 $ docker buildx build --platform linux/amd64 --push --tag ${OWN_IMAGE}:<version> .
