@@ -242,6 +242,31 @@ describe('a guard that holds a node', () => {
       ),
   );
 
+  test.each([
+    ['lasts', 0],
+    ['has expired', 600],
+  ])('stops the next edit too if the hold %s', (_, nodeDrainTimeoutSeconds) =>
+    hold(
+      async (s) => {
+        await s.pass(11);
+        if (nodeDrainTimeoutSeconds > 0) s.cluster('held').cannotDrainUntil = 0;
+        s.model.editDeployment('later', { isPaused: false });
+        s.edit('C');
+        await s.pass(180);
+        expect(['canary', 'held', 'later'].map((name) => s.written(name))).toEqual(['B', 'B', 'A']);
+      },
+      { deletion: { nodeDrainTimeoutSeconds } },
+    ),
+  );
+
+  test('does not keep a new cluster unaudited', () =>
+    hold(async (s) => {
+      await s.pass(6);
+      s.add('new', {});
+      await s.pass(30);
+      expect(s.written('new')).toBe('B');
+    }));
+
   test('is released with unship once the set is gone', () =>
     hold(async (s) => {
       s.model.shipping.setStore('ns', undefined);
