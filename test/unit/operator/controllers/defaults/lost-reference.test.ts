@@ -40,6 +40,16 @@ describe.each<[string, Member]>([
       ]);
     }));
 
+  test('a broken cluster that had a working policy keeps auditing', () =>
+    Site.start({ fleet: { prod: { ...path, wave: -1 } } }, async (s) => {
+      s.edit('bad', 'breaks all');
+      await s.pass(60);
+      expect(s.model.condition(s.get('prod')).reason).toBe('RolloutFailed');
+      dropLine(s, 'prod');
+      await s.pass(10);
+      expect(s.get('prod').values).not.toBe('none');
+    }));
+
   test('the revert of a bad first policy needs no annotation', () =>
     Site.start({ fleet: {} }, async (s) => {
       s.edit('bad', 'breaks all');
