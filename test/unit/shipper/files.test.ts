@@ -1,6 +1,8 @@
-import { mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, statSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { crc32 } from 'node:zlib';
+import { crc32, gzipSync } from 'node:zlib';
+import { LogFile } from '../../../src/shipper/log-file.ts';
+import { LogReader } from '../../../src/shipper/log-reader.ts';
 import { buildEvent } from '../../collectors/large-events.ts';
 import { POD_LOG, Rig, toRecords } from './rig.ts';
 
@@ -54,6 +56,59 @@ test('a truncated file is read from its beginning', async () => {
   rig.write(`${C}\n`);
   await rig.ship();
   expect(rig.stored).toEqual([A, B, C]);
+});
+
+test('a file that is being compressed is sent once', async () => {
+  using rig = new Rig();
+  const rotated = join(rig.root, 'logs/audit-2026-12-01T09-00-00.000.log');
+  writeFileSync(rotated, `${A}\n`);
+  writeFileSync(`${rotated}.gz`, gzipSync(`${A}\n`));
+  await rig.ship();
+  expect(rig.stored).toEqual([A]);
+});
+
+test('a pass that a rotation overtakes copies nothing, and has not reached the end', async () => {
+  using rig = new Rig();
+  const log = join(rig.root, 'logs/audit.log');
+  const [reader, copied] = [new LogReader(log), [] as Buffer[]];
+  const ignore = () => undefined;
+  const sink = {
+    hasRoom: () => true,
+    append: (lines: Buffer[]) => copied.push(...lines),
+    onDamage: ignore,
+    onGap: ignore,
+  };
+  await reader.copy([log], () => [log], sink);
+  rig.rotate();
+  rig.write(`${A}\n`);
+  await reader.copy([log], () => readdirSync(dirname(log)).map((name) => join(dirname(log), name)), sink);
+  reader.close();
+  expect([copied, reader.isAtEnd]).toEqual([[], false]);
+});
+
+test("the unfinished last event of a deleted Pod's log is sent", async () => {
+  using rig = new Rig(POD_LOG);
+  rig.write(toRecords(A, 50)[0]!);
+  await rig.ship();
+  rmSync(join(rig.root, 'logs'), { recursive: true });
+  await rig.ship();
+  expect(rig.stored).toEqual([A.slice(0, 50)]);
+});
+
+test('a link that has replaced a listed file is not opened', () => {
+  using rig = new Rig();
+  const link = join(rig.root, 'logs/link.log');
+  symlinkSync('audit.log', link);
+  expect(() => new LogFile(link)).toThrow('ELOOP');
+});
+
+test('only its owner can read the queue, whose events are not redacted yet', async () => {
+  using rig = new Rig();
+  rig.write(`${A}\n`);
+  await rig.copier.copy();
+  const folder = join(rig.root, 'state/unsent');
+  const paths = [folder, ...readdirSync(folder).map((name) => join(folder, name))];
+  expect(paths.map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o600]);
 });
 
 test('a damaged compressed file blocks no later one', async () => {

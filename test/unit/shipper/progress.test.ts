@@ -1,8 +1,11 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { jest } from '@jest/globals';
 import { findLogs } from '../../../src/shipper/find-logs.ts';
 import { readShippedMs } from '../../../src/shipper/progress.ts';
 import { ACCEPTED, Rig } from './rig.ts';
+
+const DOWN = { result: 'rejected', reason: '503' } as const;
 
 /** Reports whether a guard whose hold begins now would let go. */
 async function catchesUp(rig: Rig): Promise<boolean> {
@@ -13,7 +16,7 @@ async function catchesUp(rig: Rig): Promise<boolean> {
 
 test.each([
   ['accepts the events', ACCEPTED, true],
-  ['is down', { result: 'rejected', reason: '503' } as const, false],
+  ['is down', DOWN, false],
   ['has kept only some events', { result: 'partial', reason: 'some' } as const, false],
 ])('the log counts as shipped only if the store has it: the store %s', async (_, answer, isShipped) => {
   using rig = new Rig();
@@ -57,4 +60,62 @@ test('a log that is no longer selected does not keep the others from counting as
   rig.source = 'logs/audit.log';
   rig.kill();
   expect(await catchesUp(rig)).toBe(true);
+});
+
+describe('with a clock that the test sets', () => {
+  const setClock = (ms: number) => jest.spyOn(Date, 'now').mockReturnValue(ms);
+  afterEach(() => jest.restoreAllMocks());
+
+  test('a store that stays one batch behind has the log up to the time of its last batch', async () => {
+    using rig = new Rig();
+    rig.answer = () => DOWN;
+    for (const ms of [1000, 2000]) {
+      setClock(ms);
+      rig.write('{}\n');
+      await rig.ship();
+    }
+    rig.answer = () => ACCEPTED;
+    await rig.sender.sendNext();
+    await rig.copier.copy();
+    expect([rig.stored.length, readShippedMs(rig.state.folder)]).toEqual([1, 1000]);
+  });
+
+  test('after a restart with an earlier clock, unsent events are not shipped', async () => {
+    using rig = new Rig();
+    rig.answer = () => DOWN;
+    for (const ms of [2000, 1000]) {
+      setClock(ms);
+      rig.kill();
+      rig.write('{}\n');
+      await rig.ship(1);
+    }
+    expect(readShippedMs(rig.state.folder)).toBe(0);
+  });
+});
+
+test('while a folder cannot be listed, its log is not shipped, and keeps its position', async () => {
+  using rig = new Rig();
+  const [folder, moved] = [join(rig.root, 'logs'), join(rig.root, 'moved')];
+  rig.write('{}\n');
+  await rig.copier.copy();
+  renameSync(folder, moved);
+  writeFileSync(folder, '');
+  await rig.ship();
+  rmSync(join(rig.state.folder, 'shipped'));
+  await catchesUp(rig);
+  expect(readShippedMs(rig.state.folder)).toBe(0);
+  rmSync(folder);
+  renameSync(moved, folder);
+  expect([await catchesUp(rig), rig.stored]).toEqual([true, ['{}']]);
+});
+
+test('given-up events are not shipped before they have been read again and sent', async () => {
+  using rig = new Rig();
+  rig.write(`${JSON.stringify({ text: 'a'.repeat(100_000) })}\n`.repeat(100));
+  await rig.copier.copy();
+  rig.freeShare = () => 0.15;
+  await rig.copier.copy();
+  while ((await rig.sender.sendNext()) !== 'idle');
+  await rig.copier.copy();
+  expect([rig.stored.length < 100, readShippedMs(rig.state.folder)]).toEqual([true, 0]);
 });

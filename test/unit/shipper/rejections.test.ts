@@ -60,6 +60,20 @@ test('events that the store never accepts delay no later event by more than one 
   expect(rig.state.unsent.bytes).toBe(0);
 });
 
+test('a store that accepts one batch between two outages gets at most one event set aside', async () => {
+  using rig = new Rig();
+  rig.answer = () => INVALID;
+  write(rig, build('event', 5));
+  await rig.ship(20);
+  rig.answer = () => {
+    rig.answer = () => INVALID;
+    return ACCEPTED;
+  };
+  write(rig, build('later', 1));
+  await rig.ship(20);
+  expect(rig.readSetAside().length).toBeLessThanOrEqual(1);
+});
+
 test('a partial success is set aside, and never repeated', async () => {
   using rig = new Rig();
   const lines = build('event', 5);
