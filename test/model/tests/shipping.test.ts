@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 import { SHIPPING } from '../../../src/api/shipping.ts';
-import { CONFIG_MAPS } from '../../../src/api/kinds.ts';
+import { CONFIG_MAPS, RESOURCE_SETS } from '../../../src/api/kinds.ts';
 import { mergePatch } from '../memory-api.ts';
 import { toPath } from '../model.ts';
 import { Scenario } from '../scenario.ts';
@@ -62,6 +62,14 @@ describe.each(GATED)('with %s', (_, traits) => {
     ['an opt-out', (s) => s.model.shipping.label(s.cluster('edge'), null)],
     ["the set's deletion", (s) => s.model.shipping.setStore('ns', undefined)],
     [
+      "the start of the set's deletion",
+      ({ model: { api } }) => {
+        const path = toPath(RESOURCE_SETS, { namespace: 'ns', name: SHIPPING });
+        const metadata = { deletionTimestamp: '2026-01-01T00:00:00Z' };
+        api.put(path, mergePatch(api.objects.get(path), { metadata }));
+      },
+    ],
+    [
       'an address that is edited by hand',
       ({ model: { api } }) => {
         const path = toPath(CONFIG_MAPS, { namespace: 'ns', name: SHIPPING });
@@ -115,6 +123,12 @@ test.each([
     expect(s.written('edge')).toBe(written);
   }),
 );
+
+test('an edit waits if the kind of control plane cannot be read', () =>
+  play({ edge: { traits: { hasClass: true, kind: 'other' } } }, async (s) => {
+    s.edit('B');
+    await expectWait(s, 'edge');
+  }));
 
 test.each(UNGATED)('with %s, only an opted-in cluster waits, and status warns about the other', (_, traits) =>
   play({ plain: { traits }, opted: { traits } }, async (s) => {
