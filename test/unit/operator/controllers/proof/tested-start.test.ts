@@ -1,5 +1,5 @@
 import { CLUSTER_AUDIT_POLICIES, CLUSTER_DEPLOYMENTS } from '../../../../../src/api/kinds.ts';
-import { Site } from './site.ts';
+import { Site, STAGING } from './site.ts';
 
 /** Creates a cluster whose window is closed, so that it keeps the revision with which it starts. */
 async function startNew(s: Site, wave: number): Promise<string> {
@@ -69,3 +69,81 @@ test.each([
       expect(s.get('new').values === wildcard).toBe(isUsed);
     }),
 );
+
+describe('while staging tests an edit, a new cluster', () => {
+  const staging = { wave: -1 };
+
+  test('does not start with a halted revision that its neighbour has survived', () =>
+    Site.start(
+      {
+        fleet: { staging, prod: {}, late: { wave: 1, namespace: 'other', isSusceptible: true } },
+        soak: '1m',
+        isBare: true,
+      },
+      async (s) => {
+        s.edit('bad', 'breaks some');
+        await s.pass(120, () => s.model.isHalted(s.hash));
+        const halted = s.hash;
+        expect([s.model.isHalted(halted), s.get('prod').values]).toEqual([true, halted]);
+        s.edit('fix');
+        s.create('new', { hasDependency: true });
+        await s.pass(2);
+        expect(s.get('new').values).not.toBe(halted);
+      },
+    ));
+
+  test("starts with the latest wave's revision", () =>
+    Site.start({ fleet: { staging, early: {}, prod: { wave: 1 } }, soak: '2h', isBare: true }, async (s) => {
+      const first = s.get('prod').values;
+      s.edit('second');
+      await s.pass(180);
+      expect([s.get('early').values, s.get('prod').values]).toEqual([s.hash, first]);
+      s.edit('third');
+      expect(await startNew(s, 1)).toBe(first);
+    }));
+
+  test('does not start with a revision that its neighbour has not finished', () =>
+    Site.start({ fleet: { staging: STAGING, prod: {} }, soak: '1m', isBare: true }, async (s) => {
+      s.get('prod').cannotDrainUntil = Infinity;
+      s.edit('second');
+      await s.pass(60, () => s.hasStarted);
+      s.edit('third');
+      s.create('new', { hasDependency: true });
+      await s.pass(2);
+      expect(s.get('new').values).toBe(s.hash);
+    }));
+
+  test('starts with the edit if a user forces that', () =>
+    Site.start({ fleet: { staging, prod: {} }, isBare: true }, async (s) => {
+      s.edit();
+      await s.pass(20);
+      const settings = { policy: 'p', wave: 0, isPaused: false, changeNow: s.hash } as const;
+      s.model.create('new', s.get('prod').traits, settings, 'prod');
+      await s.pass(5);
+      expect(s.get('new').values).toBe(s.hash);
+      expect(s.model.history(s.get('new')).join()).not.toContain(s.get('prod').values);
+    }));
+
+  test('gets no revision while its HelmRelease is suspended', () =>
+    Site.start({ fleet: { staging, prod: {} }, isBare: true }, async (s) => {
+      s.edit();
+      await s.pass(20);
+      s.create('new', {});
+      s.get('new').isSuspended = true;
+      s.model.publish(s.get('new'));
+      await s.pass(5);
+      expect(s.get('new').values).toBe('none');
+    }));
+});
+
+test("a new cluster starts with its neighbour's revision while the edit is denied", () => {
+  let denied = '';
+  const judge = ({ hash }: { hash: string }) =>
+    hash === denied ? { state: 'denied' as const, message: 'a gap' } : { state: 'admitted' as const };
+  return Site.start({ fleet: { prod: {} }, settings: { judge }, isBare: true }, async (s) => {
+    s.edit();
+    denied = s.hash;
+    await s.pass(5);
+    expect(await startNew(s, 0)).toBe(s.get('prod').values);
+  });
+});
