@@ -18,6 +18,7 @@ interface Case {
   user?: string;
   isNew?: boolean;
   isManagedByKcm?: boolean;
+  isUndelivered?: true;
 }
 
 const COPY = { isNew: true, isManagedByKcm: true };
@@ -31,6 +32,11 @@ test.each<[string, boolean, Case]>([
     'the same commit has reverted a sibling',
     true,
     { stored: { other: [WEAK, STRONG] }, current: { other: WEAK } },
+  ],
+  [
+    'a sibling has stored it, but never delivered it',
+    false,
+    { stored: { other: [WEAK] }, current: { other: STRONG }, isUndelivered: true },
   ],
   ['a sibling got the slip first', false, { stored: { other: [STRONG, WEAK] }, current: { other: WEAK } }],
   ['it is new beside a sibling', false, { stored: { other: [WEAK] }, current: { other: WEAK }, isNew: true }],
@@ -51,6 +57,7 @@ test.each<[string, boolean, Case]>([
       cache.revisions.set({
         ...readStoredRevision({ metadata: { namespace, name: `audit-policy-${digest(content)}` } }),
         createdMs,
+        ...(facts.isUndelivered && { isUndelivered: true }),
       });
   for (const [namespace, content] of Object.entries(current))
     cache.policies.set(readClusterAuditPolicy(policyObject(content, { namespace })));
