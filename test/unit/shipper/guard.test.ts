@@ -47,7 +47,7 @@ function connect(lists: Record<string, readonly object[]>, error?: KubeError) {
     return error ? Promise.reject(error) : Promise.resolve({ status: 200, headers: {}, body });
   };
   const transport = { request, stream: () => Promise.resolve(), close: () => undefined };
-  return { client: new KubeClient({ transport, fieldManager: 'test' }), writes };
+  return { client: new KubeClient({ transport, fieldManager: 'test' }), transport, writes };
 }
 
 describe('at second 200, a guard', () => {
@@ -85,6 +85,43 @@ describe('at second 200, a guard', () => {
   test.each(['Network', 'ServerError'] as const)('holds if its requests fail with %s', async (code) => {
     using rig = new Rig();
     expect(await isHolding(rig, connect(CORDONED, new KubeError({ code, message: code })).client)).toBe(true);
+  });
+
+  test.each([
+    [['Unauthorized'], true],
+    [['Forbidden'], true],
+    [['Network', 'Unauthorized', 'Unauthorized'], false],
+    [['Network', 'Forbidden', 'Network'], false],
+    [['Network', 'Forbidden', 'Forbidden'], true],
+  ] as const)('whose requests fail with %j lets go without the log: %s', async (codes, letsGo) => {
+    using rig = new Rig();
+    const state = rig.state.folder;
+    const setShipped = (seconds: number) => utimesSync(join(state, 'shipped'), seconds, seconds);
+    writeFileSync(join(state, 'shipped'), '');
+    jest.spyOn(Date, 'now').mockReturnValue(200_000);
+    const { client, transport } = connect({});
+    const pending = [...codes];
+    let isShipped = false;
+    // The log is behind during each round. It catches up afterwards, which shortens the wait for the next round.
+    jest.spyOn(transport, 'request').mockImplementation(({ method }) => {
+      if (method !== 'GET') return Promise.reject(new KubeError({ code: 'Network', message: 'no note' }));
+      const code = pending.shift();
+      isShipped = code === undefined;
+      setShipped(isShipped ? 200 : 0);
+      if (!isShipped) void setImmediate().then(() => setShipped(200));
+      return Promise.reject(new KubeError({ code: code ?? 'Network', message: 'rejected' }));
+    });
+    await holdDrain({ client, folders: [], logger, node: 'node-1', state });
+    await setImmediate();
+    expect([pending, isShipped]).toEqual([[], !letsGo]);
+  });
+
+  test('holds if its API server logs to standard output, although no file has an event', async () => {
+    using rig = new Rig();
+    rmSync(join(rig.root, 'logs'), { recursive: true });
+    const command = ['kube-apiserver', '--audit-policy-file=/policy', '--audit-log-path=-'];
+    const apiServer = { spec: { nodeName: 'node-1', containers: [{ command }] }, status: READY };
+    expect(await isHolding(rig, connect({ ...CORDONED, 'kube-system/pods': [apiServer] }).client)).toBe(true);
   });
 
   test('holds if its Node is not listed', async () => {
