@@ -75,6 +75,7 @@ function listWrites(): [method: string, path: string, body: unknown, type?: stri
       ],
       'json-patch+json',
     ],
+    ['PATCH', `${JOBS}/web`, { options: [{ env: listEnv('env-value') }] }, 'merge-patch+json'],
     ['POST', PODS, buildPod(listEnv('env-value'))],
     ['PATCH', `${PODS}/web`, buildPod(listEnv('new-env-value')), 'strategic-merge-patch+json'],
     ...[

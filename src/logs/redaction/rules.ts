@@ -64,7 +64,7 @@ function buildEnvPattern(quote: string, text: string): EnvPattern {
   const op = `(?:'op':'[a-z]+',)?`;
   const unset = `(?:'valueFrom':null,)?`;
   const source = [
-    String.raw`('(?:sysctls|options)':\[[^\]]*)`,
+    String.raw`('(?:sysctls|options)':\[[^\[\]]*)`,
     `('name':'${text}',${unset}'value':')${text}`,
     `('value':')${text}(',${unset}'name':)`,
     `(${path},${op}'value':')${text}`,
