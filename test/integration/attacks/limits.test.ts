@@ -28,10 +28,14 @@ afterAll(async () => {
 
 const path = (cluster: string) => configMaps(s.namespace, `${cluster}-audit-policy`);
 
-test('a tenant can release a policy edit that is on hold by changing a ConfigMap annotation', async () => {
-  await s.fleet.createPolicy('held', METADATA_RULES);
+test('a tenant can release a revert that is on hold by changing a ConfigMap annotation', async () => {
+  const policy = auditPolicies(s.namespace, 'held');
+  await s.fleet.createPolicy('held', REQUEST_RULES);
   await s.deliver('held', 'held');
-  await s.api.mergePatch(auditPolicies(s.namespace, 'held'), {
+  await s.api.mergePatch(policy, { spec: { policy: { rules: METADATA_RULES } } });
+  await s.waitForHash('held', METADATA_HASH);
+  await s.waitFor('held', 'True', 'Succeeded');
+  await s.api.mergePatch(policy, {
     metadata: { annotations: { 'auditpolicy.dev/propagation': 'Hold' } },
     spec: { policy: { rules: REQUEST_RULES } },
   });
