@@ -78,6 +78,12 @@ test('--log annotates the policy, and a folder without that annotation can still
   await apply('audit');
 });
 
+test("--store without the folder's namespaces writes nothing", async () => {
+  const before = snapshot();
+  expect((await enrol('audit', ...STORE)).code).toBe(2);
+  expect(snapshot()).toEqual(before);
+});
+
 test("--store adds shipping to that folder with the operator's image, and ends the waiver", async () => {
   const { code, out } = await enrol('audit', '-A', ...STORE);
   expect(code).toBe(0);
@@ -143,30 +149,34 @@ test('an address that was edited by hand gets its proof from the next run', asyn
   expect([readProof() === before, nameProof(read(WORKLOADS))]).toEqual([false, readProof()]);
 });
 
+test("--store enrols no cluster, and leaves another folder's namespace alone", async () => {
+  await fleet.create('team/first');
+  await enrolElsewhere('solo/one');
+  const before = snapshot();
+  const { code, text } = await enrol('audit', '-A', '--store', 'https://third.example/otlp');
+  expect([code, snapshot()]).toEqual([0, before]);
+  expect(text).toMatch(/Namespace solo gets no shipping.*team\/first: Not enrolled/s);
+  await enrol('audit', '-A');
+  expect(await apply('audit')).toMatch(/clusterdeployment\S*first created/);
+});
+
 test('clusters that are enrolled elsewhere ship their own log, unless they cannot', async () => {
   await enrolElsewhere('team/own', buildOwnLog('/logs/api.log', '/srv/audit'));
   await enrolElsewhere('team/odd', buildOwnLog('/logs/api.json', '/srv/audit'));
-  await enrolElsewhere('hosted/pods', undefined, 'K0smotronControlPlane');
+  await enrolElsewhere('live/pods', undefined, 'K0smotronControlPlane');
   const before = readProof();
   const { out, text } = await enrol('audit', '-A');
-  expect(text).toMatch(/hosted\/pods: Skipped for shipping, because its control plane is hosted/);
+  expect(text).toMatch(/live\/pods: Skipped for shipping, because its control plane is hosted/);
   expect(text).toMatch(/team\/odd: Skipped/);
-  expect(/kubectl label \S+ (.*?) auditpolicy/.exec(out)?.[1]).toBe('-n team own');
+  expect(/kubectl label \S+ (.*?) auditpolicy/.exec(out)?.[1]).toBe('-n team first own');
   expect(read(WORKLOADS).match(/--file=\/node\/srv\/audit\/api.log|path: \/srv\/audit\b/g)).toHaveLength(4);
   expect(readProof()).not.toBe(before);
   expect(await apply('audit')).not.toMatch(/clusterauditpolicy.* created/);
-  expect(existsSync(join(ROOT, 'audit/namespaces/hosted'))).toBe(false);
   await fleet.shell(`kubectl apply -f ${join(ROOT, WORKLOADS)}`);
 });
 
-test('a namespace that only ships can get a cluster of the folder later', async () => {
-  await fleet.create('team/new');
-  expect((await enrol('audit', '-A')).code).toBe(0);
-  expect(await apply('audit')).toMatch(/clusterauditpolicy.*baseline created/);
-});
-
 test('a folder for a fleet with manifests of its own has only shipping, and leaves the sets of other folders alone', async () => {
-  await enrolElsewhere('solo/one');
+  await enrolElsewhere('hosted/pods', undefined, 'K0smotronControlPlane');
   for (let run = 0; run < 2; run++)
     expect((await enrol('logs', '-A', ...STORE)).text).toMatch(
       /A folder already ships .* fleet, live and team/,
@@ -175,6 +185,12 @@ test('a folder for a fleet with manifests of its own has only shipping, and leav
     ['namespaces/solo'],
   );
   await apply('logs');
+});
+
+test('a namespace that only ships can get a cluster of the folder later', async () => {
+  await fleet.create('solo/new');
+  expect((await enrol('logs', '-A', '--first', 'new')).code).toBe(0);
+  expect(await apply('logs')).toMatch(/clusterauditpolicy.*baseline created/);
 });
 
 test('check names each cluster whose next edit would wait, with both remedies', async () => {
@@ -203,7 +219,7 @@ test('a cluster whose policy may record credentials gets a label command of its 
   await enrolElsewhere('plain/two');
   await fleet.shell(`kubectl audit-policy generate baseline --name own -n broad | kubectl apply -f - &&
     kubectl annotate clusterauditpolicy -n broad own auditpolicy.dev/accepted-gaps=records-secrets-50fc0cd5`);
-  const { out } = await enrol('audit', '-A');
+  const { out } = await enrol('rest', '-A', ...STORE);
   const [ordinary, exposed] = out.split('credentials', 2);
   expect(ordinary).toMatch(/kubectl label .* -n plain two /);
   expect(ordinary).not.toMatch(/kubectl label .*(?:-n broad|--all)/);

@@ -1,11 +1,13 @@
 import { parseDocument } from 'yaml';
 import { ANNOTATION_LOG } from '../../../api/names.ts';
+import { joinSentences } from '../../../text/format.ts';
 import { UsageError } from '../../io.ts';
 import type { Folder } from './folder.ts';
 import { formatEdited, hasPolicy, hasShipping, POLICY_PATH, type Enrolled } from './layout.ts';
-import { checkStore, type ShippingOptions } from './shipping/set-up.ts';
+import { checkStore, type ShippingOptions, type ShippingPlan } from './shipping/set-up.ts';
 
 export interface LogOptions extends ShippingOptions {
+  first?: string[];
   log?: string;
 }
 
@@ -18,6 +20,32 @@ export function requireLogChoice(folder: Folder, { image, log, store }: LogOptio
   if (log === undefined && !hasPolicy(folder))
     throw new UsageError(
       'each edit replaces nodes, and deletes the audit logs on them, so nothing was written. Ship the logs with --store URL. If your own collector ships them, add --log own-collector. If you do not need them, add --log disposable.',
+    );
+}
+
+/** Shipping restarts nothing, so setting it up must not enrol the clusters that a user has left out. `--first` marks a repeat of the first run. */
+export function changesOnlyShipping(
+  folder: Folder,
+  { first, image, store }: LogOptions,
+  { isNew }: Enrolled,
+): boolean {
+  return (!isNew || hasShipping(folder)) && (store ?? image) !== undefined && first === undefined;
+}
+
+/** The first `--store` ends a waiver, so it must ship something. */
+export function requireShipper(
+  folder: Folder,
+  { store }: LogOptions,
+  enrolled: Enrolled,
+  plan: ShippingPlan,
+): void {
+  if (store === undefined || enrolled.isNew || hasShipping(folder)) return;
+  if (plan.namespaces.length + enrolled.shippingNamespaces.size === 0)
+    throw new UsageError(
+      joinSentences(
+        'found no cluster whose log this folder could ship, so nothing was written. Add -A, or -n with a namespace of the folder.',
+        ...plan.warnings,
+      ),
     );
 }
 

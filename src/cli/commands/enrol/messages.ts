@@ -53,6 +53,13 @@ export function describeMissingNamespace(folder: Folder, name: string): string {
   return `Namespace "${name}" does not exist or is being deleted. Flux applies nothing from a folder with a missing namespace. If it is retired, remove namespaces/${name} from ${folder.locate(KUSTOMIZATION)}, and delete that subfolder. Otherwise create the namespace.`;
 }
 
+export function describeSkipped(skipped: readonly SurveyedCluster[]): string[] {
+  if (skipped.length === 0) return [];
+  return [
+    `${listNames(skipped, true)}: Not enrolled, because this run changes only shipping. To enrol clusters, which replaces their control-plane nodes, omit --store and --image.`,
+  ];
+}
+
 export function summarize(
   folder: Folder,
   added: number,

@@ -16,9 +16,9 @@ import { UsageError, VERSION } from '../../../io.ts';
 import type { Paragraph } from '../../../output/paragraphs.ts';
 import { parseStore } from '../../ship/store.ts';
 import type { Folder } from '../folder.ts';
-import { hasShipping, SHIPPING_FOLDER } from '../layout.ts';
+import { hasShipping, SHIPPING_FOLDER, type Enrolled } from '../layout.ts';
 import type { Site } from '../staging.ts';
-import type { Survey, SurveyedPlane } from '../survey.ts';
+import type { Survey, SurveyedCluster, SurveyedPlane } from '../survey.ts';
 import { SHIPPING_FILES } from './manifests.ts';
 import { applySettings, renameProof, type ShippingSettings } from './settings.ts';
 
@@ -63,24 +63,51 @@ export async function listLiveSets({ client }: Session, { namespace }: Survey): 
   }
 }
 
+interface FolderClusters {
+  added: readonly SurveyedCluster[];
+  enrolled: Enrolled;
+}
+
 /**
- * @param clusters the clusters that have or get a ClusterDeployment
- * @param shipping the namespaces that have the set in the folder, and in the management cluster
- * @param policy the folder's policy
+ * Returns the clusters that have or get a ClusterDeployment. Another namespace may belong to another folder, which would then share the
+ * set with this folder, and could not retire the namespace alone. So only a folder without clusters takes other namespaces.
  */
+function selectShippers({ planes }: Survey, { added, enrolled }: FolderClusters) {
+  const own = [...added, ...enrolled.deployments.values()];
+  const keys = new Set([undefined, ...own.map(({ key }) => key)]);
+  const namespaces = new Set([...own.map(({ namespace }) => namespace), ...enrolled.shippingNamespaces]);
+  const { inside = [], outside = [] } = Object.groupBy(
+    planes.filter(({ unenrolledKey }) => keys.has(unenrolledKey)),
+    ({ cluster }) => (own.length === 0 || namespaces.has(cluster.namespace) ? 'inside' : 'outside'),
+  );
+  return { inside, outside };
+}
+
+function warnAboutOutside(outside: readonly SurveyedPlane[], liveSets: readonly string[]): string[] {
+  const able = outside.filter((each) => findObstacle(each) === undefined);
+  const names = [...new Set(able.map(({ cluster }) => cluster.namespace))].filter(
+    (name) => !liveSets.includes(name),
+  );
+  if (names.length === 0) return [];
+  return [
+    `Namespace ${formatList(names)} gets no shipping, because it has no cluster of this folder. Run "enrol" with --store on its own folder. If it has none, apply this folder, and then name a new one.`,
+  ];
+}
+
+/** @param liveSets the namespaces that have the set in the management cluster */
 export function planShipping(
-  clusters: readonly SurveyedPlane[],
-  shipping: { own: ReadonlySet<string>; live: readonly string[] },
   survey: Survey,
-  policy: ClusterAuditPolicy,
+  { liveSets, ...folder }: FolderClusters & { liveSets: readonly string[] },
 ): ShippingPlan {
-  const byObstacle = Map.groupBy(clusters, findObstacle);
+  const { policy, shippingNamespaces } = folder.enrolled;
+  const { inside, outside } = selectShippers(survey, folder);
+  const byObstacle = Map.groupBy(inside, findObstacle);
   const able = byObstacle.get(undefined) ?? [];
   const missing = [...new Set(able.map(({ cluster }) => cluster.namespace))].filter(
-    (name) => !shipping.own.has(name),
+    (name) => !shippingNamespaces.has(name),
   );
   const { foreign = [], free = [] } = Object.groupBy(missing.sort(), (name) =>
-    shipping.live.includes(name) ? 'foreign' : 'free',
+    liveSets.includes(name) ? 'foreign' : 'free',
   );
   const warnings = [...byObstacle].flatMap(([obstacle, group]) =>
     obstacle
@@ -91,6 +118,7 @@ export function planShipping(
         )}: Skipped for shipping, because ${obstacle}. See "kubectl audit-policy docs shipping".`
       : [],
   );
+  warnings.push(...warnAboutOutside(outside, liveSets));
   if (foreign.length > 0)
     warnings.push(
       `A folder already ships the logs of namespace ${formatList(foreign)}, so this folder does not. Change the address or the image there. If it was this folder, list "../../${SHIPPING_FOLDER}" in the namespace's kustomization again.`,
