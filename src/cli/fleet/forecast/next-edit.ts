@@ -4,7 +4,6 @@ import type { Observed } from '../../../operator/plan/types.ts';
 import type { EditImpact } from './forecast.ts';
 import { readFleet, type Fleet } from '../read/read-fleet.ts';
 import { hasNoTester, listStagedGroups, warnAboutMissingTester, type StagedGroup } from './wave-warnings.ts';
-import { isInWaves } from './staging.ts';
 
 interface AppliedCommit {
   /** The clusters before the files were applied to the fleet. */
@@ -26,7 +25,7 @@ export async function warnAboutNextEdit(fleet: Fleet, commit: AppliedCommit): Pr
     ?.observeAllCached()
     .filter(({ deployment }) => deployment.namespace !== fleet.namespace);
   const toScopes = (own: readonly Observed[]) =>
-    Map.groupBy([...own, ...(others ?? [])].map(deriveFacts).filter(isInWaves), ({ deployment }) =>
+    Map.groupBy([...own, ...(others ?? [])].map(deriveFacts), ({ deployment }) =>
       getScope(deployment.namespace),
     );
   const after = toScopes(fleet.observeAllCached());

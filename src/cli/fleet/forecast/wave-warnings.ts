@@ -10,7 +10,7 @@ import { toFleetMember } from '../../../operator/plan/order/member.ts';
 import { findTesters, toTestRole, type TestRole } from '../../../operator/plan/order/testers.ts';
 import { formatKind } from '../canary-wave.ts';
 import { listNames, nameClusters } from '../names.ts';
-import { createCanaryWaveFinder } from './staging.ts';
+import { createCanaryWaveFinder, isInWaves } from './staging.ts';
 
 export const PROOF_ADVICE = `give the policy the annotation ${ANNOTATION_CANARY_WAVE}, with the last wave of staging`;
 
@@ -60,18 +60,19 @@ function toEditTestRole(facts: ClusterFacts): TestRole & { facts: ClusterFacts }
   return { ...toTestRole(facts), policyName: facts.policy?.name, facts };
 }
 
-/** Groups the clusters of one rollout scope whose next edit needs proof. */
+/** Groups the clusters of one rollout scope whose next edit needs proof. A cluster that has left the waves can still define a canary wave. */
 export function listStagedGroups(scope: readonly ClusterFacts[]): StagedGroup[] {
   const members = new Map(scope.map((facts) => [facts, toFleetMember(facts)]));
   const findCanaryWave = createCanaryWaveFinder([...members.values()].flatMap((each) => each ?? []));
   const later = [...members].flatMap(([facts, member]) => {
-    const canaryWave = member && facts.isInstalled && facts.policy ? findCanaryWave(member) : undefined;
+    const getsEdits = facts.isInstalled && facts.policy !== undefined && isInWaves(facts);
+    const canaryWave = member && getsEdits ? findCanaryWave(member) : undefined;
     const needsProof = canaryWave && canaryWave.wave < facts.deployment.wave;
     return needsProof && canaryWave.wave !== INVALID_CANARY_WAVE
       ? { ...toEditTestRole(facts), canaryWave }
       : [];
   });
-  const roles = scope.map(toEditTestRole);
+  const roles = scope.filter(isInWaves).map(toEditTestRole);
   const groups = Map.groupBy(later, ({ canaryWave, facts, hash, kind, policyName }) =>
     [policyName, hash, kind, facts.policy?.canaryWave, canaryWave.wave, canaryWave.acceptsAnyKind].join(),
   );

@@ -33,12 +33,16 @@ async function edit(s: Site, story: Story, minutes = 70): Promise<void> {
 }
 
 /** Removes the stored canary waves, which 0.13.0 does not write. */
-const upgrade: Step = async (s) => {
+async function returnToLastRelease(s: Site): Promise<void> {
   await s.model.kill();
   for (const name of s.model.clusters.keys())
     s.patch(CONFIG_MAPS, name === 'staging' ? 'stage' : 'prod', `${name}-audit-policy`, {
       metadata: { annotations: { 'auditpolicy.dev/tested-in': null } },
     });
+}
+
+const upgrade: Step = async (s) => {
+  await returnToLastRelease(s);
   s.updated = [];
   s.hash = s.model.getPolicyHash('p');
   s.model.start();
@@ -203,3 +207,14 @@ test.each<[string, Story, string[], string]>([
     expect(clusters.find(({ name }) => name === 'prod-1')?.proof).toEqual({ state, canaryWave: -1 });
   }),
 );
+
+test('before an upgrade, check foresees the wait for a staging cluster whose reference was cleared', () =>
+  start({}, async (s) => {
+    s.set({ policy: undefined });
+    await returnToLastRelease(s);
+    const findings = checkWaves([await readFleet(connect(s.model), { namespace: undefined })]);
+    expect(findings.map(({ isWarning }) => isWarning)).toEqual([true]);
+    s.model.start();
+    await edit(s, {}, 15);
+    expect(s.hasStarted).toBe(false);
+  }));
