@@ -122,6 +122,9 @@ async function revertBadEdit(fleet: Fleet): Promise<void> {
 }
 
 async function removePolicy(fleet: Fleet): Promise<void> {
+  await fleet.node.run(
+    'kubectl annotate clusterdeployment -n fleet edge-1 edge-2 auditpolicy.dev/default=false',
+  );
   await fleet.reference(null);
   await until(async () => {
     for (const deployment of await fleet.api.list(clusterDeployments('fleet')))

@@ -71,6 +71,8 @@ export const SCENARIOS: Record<string, (fleet: Fleet) => Promise<void>> = {
     await f.waitForSuccess(first);
     await f.waitForSuccess(await f.writePolicy('edit'));
     await f.reference('a');
+    await f.waitForCondition('a', /^PolicyRequired/);
+    await f.shell(`kubectl annotate clusterdeployment -n ${f.namespace} a auditpolicy.dev/default=false`);
     await until(() => f.assertMachines('a', 'no-policy'));
   },
 };
