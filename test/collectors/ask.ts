@@ -30,8 +30,7 @@ async function buildVector(): Promise<string> {
   const args = ['cargo', 'build', '--release', '--locked', '--target-dir', target];
   const cwd = join(import.meta.dirname, 'vector');
   const [status] = (await once(spawn('nice', args, { cwd, stdio: 'inherit' }), 'close')) as [number | null];
-  if (status !== 0)
-    throw new Error(`cargo failed (${String(status)}). The crate vrl needs Rust 1.95 or newer.`);
+  if (status !== 0) throw new Error(`cargo failed (${String(status)}). This test needs Rust 1.100 or newer.`);
   return join(target, 'release', 'vector-filter');
 }
 

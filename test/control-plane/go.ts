@@ -3,11 +3,9 @@ import { once } from 'node:events';
 import { hasCode } from './error-code.ts';
 import { endWithThisProcess } from './daemon.ts';
 
-const formatInstallHint = (version = '1.26'): string =>
+const formatInstallHint = (version = '1.27'): string =>
   `Install Go ${version} or newer (https://go.dev/dl/) and put it on PATH.`;
 const PROGRESS_MS = 30_000;
-/** For modules that need a newer Go than the installed one, such as Flux. Go downloads this toolchain like a module. */
-export const NEWEST_GO = { GOTOOLCHAIN: 'go1.27.3' };
 
 /** For programs whose speed no test needs: without inlining and debug data, Go compiles faster. The standard library keeps its default flags. */
 export const QUICK_BUILD_FLAGS = [
@@ -72,8 +70,6 @@ export async function go(args: string[], options: GoOptions = {}): Promise<strin
   const { status, stdout, stderr } = await runGo(args, options);
   if (status === 'missing') throw new GoMissingError(`go is not on PATH. ${formatInstallHint()}`);
   if (status === 0) return stdout;
-  if (!options.env?.GOTOOLCHAIN && (stdout + stderr).includes('GOTOOLCHAIN=local'))
-    return await go(args, { ...options, env: { ...options.env, ...NEWEST_GO } });
   // Skips the package names that -v prints between the errors.
   const lines = stderr.split('\n').filter((line) => /\s/.test(line));
   const said = lines.slice(-20).join('\n');

@@ -40,5 +40,5 @@ test('test:all reports all missing tools at once, with the commands that install
   rmSync(empty, { recursive: true });
   expect(status).toBe(1);
   const tools = [...stderr.matchAll(/^- ([^:]+): .*brew install/gm)].map(([, tool]) => tool);
-  expect(tools).toEqual(['Go 1.26', 'jq', 'promtool', 'a browser']);
+  expect(tools).toEqual(['Go 1.27', 'jq', 'promtool', 'a browser']);
 });

@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { NEWEST_GO } from '../../control-plane/go.ts';
 
 /** Debian installs cloud-init for the system's Python only. */
 export const PYTHON = '/usr/bin/python3';
@@ -32,8 +31,7 @@ export function extractFiles(userData: string[]): unknown[] {
 /** Runs a program that reads and writes JSON lines. */
 function convert(program: string, args: string[], values: unknown[]): unknown[] {
   const input = values.map((value) => JSON.stringify(value)).join('\n');
-  const env = { ...process.env, ...NEWEST_GO };
-  const output = execFileSync(program, args, { env, input, encoding: 'utf8', maxBuffer: Infinity });
+  const output = execFileSync(program, args, { input, encoding: 'utf8', maxBuffer: Infinity });
   return output
     .trimEnd()
     .split('\n')

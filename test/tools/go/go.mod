@@ -2,8 +2,6 @@ module audit-policy-operator/test/tools
 
 go 1.27.0
 
-toolchain go1.27.3
-
 tool (
 	github.com/fluxcd/helm-controller
 	helm.sh/helm/v3/cmd/helm

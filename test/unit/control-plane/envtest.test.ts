@@ -126,7 +126,7 @@ test('a download from an unresponsive server times out, and the error suggests i
   process.env.AUDIT_POLICY_ENVTEST_MIRROR = `https://127.0.0.1:${port}/releases`;
   process.env.XDG_DATA_HOME = folder;
   process.env.PATH = '/nowhere';
-  await expect(ensureBinaries({ log })).rejects.toThrow('go is not on PATH. Install Go 1.26 or newer');
+  await expect(ensureBinaries({ log })).rejects.toThrow('go is not on PATH. Install Go 1.27 or newer');
   expect(lines).toEqual([
     `downloading kube-apiserver v1.36.2 and etcd from 127.0.0.1:${port}`,
     expect.stringMatching(/^the download of \S+ failed: Connect Timeout Error/),

@@ -2,8 +2,6 @@ module audit-policy-operator/test/flux
 
 go 1.27.0
 
-toolchain go1.27.3
-
 require (
 	cel.dev/expr v0.25.3 // indirect
 	cloud.google.com/go v0.123.0 // indirect
