@@ -1,10 +1,10 @@
 # The release workflow fills in the digests; without them the newest image of each tag is taken.
-ARG NODE_TAG=24-trixie-slim
+ARG NODE_TAG=26-trixie-slim
 ARG NODE_DIGEST=
 ARG BASE_TAG=nonroot
 ARG BASE_DIGEST=
 
-FROM gcr.io/distroless/nodejs24-debian13:${BASE_TAG}${BASE_DIGEST:+@${BASE_DIGEST}} AS base
+FROM gcr.io/distroless/nodejs26-debian13:${BASE_TAG}${BASE_DIGEST:+@${BASE_DIGEST}} AS base
 
 # JavaScript is the same everywhere, so it is built without an emulator. This line needs buildx.
 FROM --platform=$BUILDPLATFORM docker.io/library/node:${NODE_TAG}${NODE_DIGEST:+@${NODE_DIGEST}} AS build

@@ -19,7 +19,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$root"
 [ -x node_modules/.bin/node ] || npm ci --include=dev --no-audit
 node_modules/.bin/node build.mjs "$work"
-# postject prints harmless warnings about the sections of Node.js.
+# The build's output matters only if it fails.
 if ! output=$(DIST=$work tools/release/executable.sh "$work/plugin" 2>&1 && "$work/plugin" --version 2>&1); then
   echo "$output" >&2
   exit 1

@@ -52,7 +52,7 @@ jobs:
       - if: matrix.stage == 'gitops'
         run: |
           npm ci --no-progress
-          npx node test/long/gitops.ts --scenario gitops gitops-kcm
+          node test/long/gitops.ts --scenario gitops gitops-kcm
 
   macos:
     runs-on: macos-15

@@ -139,10 +139,10 @@ jobs:
           username: ${{ github.actor }}
           password: ${{ secrets.GITHUB_TOKEN }}
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
-      # Trusted publishing needs npm 11.5.1 or newer, which comes with Node.js 24.
+      # Trusted publishing needs npm 11.5.1 or newer, which comes with Node.js 26.
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
       # This comes first, because npm checks the trusted publisher only when it publishes.
       - name: Publish the npm package
         env:

@@ -5,9 +5,9 @@ import { generateAuditLog } from './cluster/audit-log.ts';
 /**
  * Prints the audit log of a made-up cluster: twelve nodes, ten operators, a pipeline that polls, four people.
  *
- *   npx node bench/simulate/log.ts > audit.log                          two hours of a morning, 114 MB
- *   npx node bench/simulate/log.ts --minutes 1440 > audit.log           a whole day, 1.1 GB
- *   npx node bench/simulate/log.ts --minutes 5 --bodies > bodies.log    with bodies, 20 MB
+ *   node bench/simulate/log.ts > audit.log                          two hours of a morning, 114 MB
+ *   node bench/simulate/log.ts --minutes 1440 > audit.log           a whole day, 1.1 GB
+ *   node bench/simulate/log.ts --minutes 5 --bodies > bodies.log    with bodies, 20 MB
  *
  * Nothing is thinned out, so rates and figures a day are those of a real cluster. The bytes are the same each time.
  */

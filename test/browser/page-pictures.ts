@@ -1,4 +1,4 @@
-/** Generates the README screenshots: `npm run page && npx node test/browser/page-pictures.ts`. */
+/** Generates the README screenshots: `npm run page && node test/browser/page-pictures.ts`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ReportBrowser } from './report-browser.ts';

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { apiFromKubeconfig } from '../support/api.ts';
@@ -72,7 +71,9 @@ async function up({ version, auditPolicy, dataDir, port }: UpOptions): Promise<v
 /** Resolves at the first Ctrl-C or SIGTERM. Until then, a timer keeps the process alive. */
 async function stopSignal(): Promise<void> {
   const keepAlive = setInterval(() => undefined, 2 ** 30);
-  await Promise.race(['SIGINT', 'SIGTERM', 'SIGHUP'].map((signal) => once(process, signal)));
+  await new Promise((resolve) => {
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, resolve);
+  });
   clearInterval(keepAlive);
 }
 

@@ -20,9 +20,7 @@ export interface LockedFile {
  * Returns the paths of the CRD files listed in test/crds.lock. A file without a schema in test/crds/upstream is downloaded once, and cached
  * outside the repository. Rejects if a checksum differs, or with GoMissingError if a download is needed and Go is not installed.
  */
-export async function fetchUpstreamCrds(
-  lockFile: string = join(REPO_ROOT, 'test', 'crds.lock'),
-): Promise<string[]> {
+export async function fetchUpstreamCrds(lockFile = join(REPO_ROOT, 'test', 'crds.lock')): Promise<string[]> {
   const files = parseLock(await readFile(lockFile, 'utf8'));
   return await Promise.all(files.map(fetchFile));
 }
@@ -50,7 +48,7 @@ async function fetchFile(file: LockedFile): Promise<string> {
   if (!existsSync(schema)) return await downloadCrd(file);
   if ((await readFile(schema, 'utf8')).includes(`sha256 ${file.sha256}\n`)) return schema;
   throw new Error(
-    `${schema}: not generated from the locked file. Run "npx node test/crds/upstream/generate.ts".`,
+    `${schema}: not generated from the locked file. Run "node test/crds/upstream/generate.ts".`,
   );
 }
 

@@ -59,7 +59,7 @@ export async function startDaemon(
   path: string,
   args: string[],
   dir: string,
-  env: NodeJS.ProcessEnv = process.env,
+  env = process.env,
 ): Promise<Daemon> {
   const log = openSync(logPath(dir, name), 'a');
   const child = spawn(path, args, { cwd: dir, detached: true, env, stdio: ['ignore', log, log] });

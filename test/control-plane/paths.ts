@@ -13,7 +13,7 @@ export const DEFAULT_VERSION = 'v1.36.3';
  * Returns the folder for files that are built or downloaded once: `$XDG_CACHE_HOME/audit-policy-operator`, or the same
  * folder under ~/.cache. A relative XDG_CACHE_HOME is ignored, as the XDG base directory specification asks.
  */
-export function cacheRoot(env: NodeJS.ProcessEnv = process.env): string {
+export function cacheRoot(env = process.env): string {
   const xdg = env.XDG_CACHE_HOME;
   const base = xdg !== undefined && isAbsolute(xdg) ? xdg : join(homedir(), '.cache');
   return join(base, 'audit-policy-operator');

@@ -1,7 +1,13 @@
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Profile, PROFILES } from '../../src/analysis/lint/rule.ts';
-import { checkAdvice, verifyAutomaticFixes, generatedSample, loadSamples } from '../support/advice.ts';
+import {
+  checkAdvice,
+  verifyAutomaticFixes,
+  generatedSample,
+  loadSamples,
+  type Sample,
+} from '../support/advice.ts';
 
 /**
  * Applies all lint advice and checks what `--fix` writes, for the rule examples and the corpus under every profile, and for generated
@@ -13,17 +19,14 @@ const { values } = parseArgs({
     count: { type: 'string', default: '1000' },
   },
 });
-const samples = [
-  ...loadSamples().flatMap((sample) =>
-    (Object.keys(PROFILES) as Profile[]).map((profile) => ({
-      ...sample,
-      options: { ...sample.options, profiles: [profile] },
-    })),
-  ),
-  ...values.seed.flatMap((seed) =>
-    fc.sample(generatedSample, { seed: Number(seed), numRuns: Number(values.count) }),
-  ),
-];
+const samples: Sample[] = loadSamples().flatMap((sample) =>
+  (Object.keys(PROFILES) as Profile[]).map((profile) => ({
+    ...sample,
+    options: { ...sample.options, profiles: [profile] },
+  })),
+);
+for (const seed of values.seed)
+  samples.push(...(await fc.sample(generatedSample, { seed: Number(seed), numRuns: Number(values.count) })));
 let [followed, fixes, failed] = [0, 0, 0];
 for (const sample of samples) {
   const result = checkAdvice(sample);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatCodePoint } from '../../src/policy/characters.ts';
 import { readPolicySpec } from '../../src/policy/content.ts';
 import { SKIPPED_EXIT_STATUS } from './checks.ts';
@@ -41,7 +41,7 @@ const unit = fc.constantFrom(
   ...['---', '...', '## template: jinja', 'runcmd:', 'a'.repeat(79)],
 );
 const names = fc.array(fc.string({ unit, minLength: 1, maxLength: 5 }), { minLength: 1, maxLength: 2 });
-const samples = fc.sample(names, { seed: Number(seed), numRuns: 5000 });
+const samples = await fc.sample(names, { seed: Number(seed), numRuns: 5000 });
 const generated = samples.flatMap((users) => render(users) ?? []);
 console.log(`Generated policies: accepted ${generated.length} of ${samples.length}`);
 

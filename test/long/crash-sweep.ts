@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
 import { startControlPlane } from '../control-plane/start.ts';
 import { apiFromKubeconfig } from '../support/api.ts';
@@ -53,7 +53,7 @@ async function killRepeatedly(
   const both = fc
     .integer({ min: 1, max: last })
     .chain((k) => fc.tuple(fc.constant(k), fc.integer({ min: 1, max: last + 1 - k })));
-  const waiting = fc.sample(both, { seed, numRuns: samples });
+  const waiting = await fc.sample(both, { seed, numRuns: samples });
   let killed = 0;
   await runInParallel(labs, async (lab) => {
     const kills = waiting.pop();

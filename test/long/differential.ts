@@ -1,5 +1,5 @@
 import { parseArgs, isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodePolicyText } from '../../src/policy/decode/file.ts';
 import { formatVersion, NEWEST_TESTED, type KubernetesVersion } from '../../src/policy/kubernetes-version.ts';
 import { renderPolicy } from '../../src/policy/render/render.ts';
@@ -207,7 +207,7 @@ async function run(comparison: Comparison, seed: number, scale: number): Promise
   const counts: Counts = { different: 0, refused: 0 };
   for (let done = 0; done < cases; done += BATCH) {
     const numRuns = Math.min(BATCH, cases - done);
-    const questions = fc.sample(comparison.questions, { seed: seed + done, numRuns });
+    const questions = await fc.sample(comparison.questions, { seed: seed + done, numRuns });
     const expected = await askOracle(questions, comparison.oracle);
     for (const [i, question] of questions.entries()) {
       const difference = findDifference(comparison, question, expected[i]);

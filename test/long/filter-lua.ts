@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderCollectorConfig } from '../../src/logs/collectors/collector-text.ts';
 import { runCollector } from '../collectors/ask.ts';
 import { compareFilter } from './filter/compare.ts';
@@ -21,16 +21,16 @@ async function fuzz(): Promise<number> {
   const text = renderCollectorConfig({ rules: [{ level: 'Request', users: [user] }] }, 'fluent-bit');
   const event = (level: string, rest: string) =>
     `{"level":"${level}","auditID":"1","user":{"username":"${escaped}"},${rest}}`;
-  const pairs = fc
-    .sample(fc.tuple(fc.json({ stringUnit: 'binary' }), fc.nat()), { seed: 1, numRuns: FUZZED })
-    .flatMap(([json, at]) => {
-      const line = event('RequestResponse', `"responseObject":${json},"requestObject":${json}`);
-      const cut = line.slice(0, at % line.length).toWellFormed();
-      return [
-        [line, event('Request', `"requestObject":${json}`)],
-        [cut, cut.includes('"responseObject":') ? event('Request', TRUNCATED) : cut],
-      ] as const;
-    });
+  const pairs = (
+    await fc.sample(fc.tuple(fc.json({ stringUnit: 'binary' }), fc.nat()), { seed: 1, numRuns: FUZZED })
+  ).flatMap(([json, at]) => {
+    const line = event('RequestResponse', `"responseObject":${json},"requestObject":${json}`);
+    const cut = line.slice(0, at % line.length).toWellFormed();
+    return [
+      [line, event('Request', `"requestObject":${json}`)],
+      [cut, cut.includes('"responseObject":') ? event('Request', TRUNCATED) : cut],
+    ] as const;
+  });
   let different = 0;
   for await (const answers of runCollector('fluent-bit', [
     { text, lines: pairs.map(([line]) => line), form: 'text' },

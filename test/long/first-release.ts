@@ -98,7 +98,7 @@ async function renderEveryPath(sh: Shell): Promise<void> {
   assert.ok(install && files.size === 4);
   for (const helm of ['helm', 'helm3'])
     for (const file of files) {
-      const command = install.command
+      const command: string = install.command
         .replace('helm install', `${helm} template --kube-version 1.36.0`)
         .replace('values-injection.yaml', file);
       assert.ok((await sh(command)).includes(IMAGE), `${file} does not use the released image`);

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
 import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
 import { ensureBundle } from '../../tools/demo/bundle.ts';
@@ -388,7 +388,7 @@ try {
   for (let round = 1; round <= ROUNDS; round++) {
     const sample = <T>(what: fc.Arbitrary<T>, numRuns: number) =>
       fc.sample(what, { numRuns, seed: SEED + round });
-    const steps = sample(clusterStep, CLUSTERS);
+    const steps = await sample(clusterStep, CLUSTERS);
     const lanes = Array.from({ length: LANES }, async (_, lane) => {
       for (const step of steps.filter(({ cluster }) => cluster % LANES === lane)) {
         await change(clusters[step.cluster]!, step);
@@ -396,13 +396,13 @@ try {
       }
     });
     const runEdits = async () => {
-      for (const { policy, content, pauseMs } of sample(policyStep, 15)) {
+      for (const { policy, content, pauseMs } of await sample(policyStep, 15)) {
         await setPolicy(`p${policy}`, content);
         await sleep(pauseMs);
       }
     };
     const runFaults = async () => {
-      for (const each of args.calm === true ? [] : sample(fault, 8)) await injectFault(each);
+      for (const each of args.calm === true ? [] : await sample(fault, 8)) await injectFault(each);
     };
     await Promise.all([...lanes, runEdits(), runFaults()]);
     proxy.clearRules();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HELM_RELEASES } from '../../src/api/kinds.ts';
 import { forEachLimit } from '../../src/cli/fleet/read/read-fleet.ts';
 import { readIdentity } from '../../src/framework/runtime/object-identity.ts';
@@ -48,11 +48,11 @@ const getShape = (name: string) => ({
   kind: KINDS[Number(name.slice(-1)) % KINDS.length] ?? 'K0sControlPlane',
   nodes: 3,
 });
-const victims = fc.sample(fc.constantFrom(...names.filter((name) => getWave(name) === 1)), {
+const victims = await fc.sample(fc.constantFrom(...names.filter((name) => getWave(name) === 1)), {
   seed,
   numRuns: 3,
 });
-const kills = fc.sample(
+const kills = await fc.sample(
   fc.noBias(fc.integer({ min: 1, max: Math.ceil((count * 12) / Number(values.kills)) })),
   {
     seed,

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { diffRequests } from '../../src/analysis/diff/changes.ts';
 import { editText } from '../../src/analysis/edit/edit-text.ts';
 import { analyzePolicy } from '../../src/analysis/lint/decisions.ts';

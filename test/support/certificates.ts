@@ -46,7 +46,7 @@ export function createAuthority(
           hosts,
           isCa: false,
         }),
-        key: own.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+        key: own.privateKey.export({ type: 'pkcs8', format: 'pem' }),
       };
     },
   };

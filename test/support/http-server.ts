@@ -1,5 +1,5 @@
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { createServer as createHttpsServer, type ServerOptions } from 'node:https';
+import { createServer as createHttpsServer, Server as HttpsServer, type ServerOptions } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 
 /** One received request. */
@@ -72,7 +72,7 @@ export async function startServer(handler: Handler, tls?: ServerOptions): Promis
       return sockets.size;
     },
     setCertificate(options) {
-      if ('setSecureContext' in server) server.setSecureContext(options);
+      if (server instanceof HttpsServer) server.setSecureContext(options);
     },
     dropConnections,
     async close() {

@@ -46,4 +46,4 @@ try {
   report({ error: error instanceof Error ? error.message : String(error) });
   process.exitCode = 1;
 }
-process.disconnect();
+process.disconnect?.();

@@ -25,8 +25,6 @@ export async function prepareTutorial(play: Play): Promise<string> {
   const bin = join(dir, 'bin');
   await mkdir(bin);
   await symlink(PROGRAM, join(bin, 'kubectl-audit_policy'));
-  // The reader's own Node.js may be too old for the plugin.
-  await symlink(process.execPath, join(bin, 'node'));
   const script = join(dir, 'tutorial.sh');
   await writeFile(
     script,

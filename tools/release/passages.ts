@@ -117,15 +117,15 @@ export const PASSAGES: Readonly<Record<string, readonly Passage[]>> = {
   'docs/install.md': [
     {
       before:
-        'a clone of this repository, Node.js 20, Helm 3.14, kubectl, Docker with buildx, and a registry.',
-      after: 'Node.js 22.19, Helm 3.14 and kubectl.',
+        'a clone of this repository, Node.js 26, Helm 3.14, kubectl, Docker with buildx, and a registry.',
+      after: 'Node.js 26, Helm 3.14 and kubectl.',
     },
     { before: '$ npm run install-plugin', after: '$ npm install -g audit-policy-operator@<version>' },
     {
       before:
-        'This puts a standalone executable and its completion into `~/.local/bin`, so the plugin needs neither the clone nor Node.js. For another folder, append `-- FOLDER`. Only Linux is tested. You can copy the executable to machines of the same platform, or [build an npm package](../CONTRIBUTING.md#install-from-an-npm-package) for any other.',
+        'This puts a standalone executable and its completion into `~/.local/bin`, so the plugin needs neither the clone nor Node.js. For another folder, append `-- FOLDER`. Only Linux is tested, where the executable needs `libatomic1`. You can copy the executable to machines of the same platform, or [build an npm package](../CONTRIBUTING.md#install-from-an-npm-package) for any other.',
       after:
-        'This installs the plugin and its completion. Without Node.js, download the executable from [the release](<url>/releases/tag/v<version>), and put it on your PATH as `kubectl-audit_policy`. Only Linux is tested.',
+        'This installs the plugin and its completion. Without Node.js, download the executable from [the release](<url>/releases/tag/v<version>), and put it on your PATH as `kubectl-audit_policy`. Only Linux is tested, where the executable needs `libatomic1`.',
     },
     {
       before: `No image is published yet, so build one and push it to your registry. In \`--platform\`, list the platforms of the management cluster and of all control-plane nodes, which run the shipper. This command is untested:

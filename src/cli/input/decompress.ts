@@ -1,5 +1,5 @@
 import { pipeline } from 'node:stream';
-import { createGunzip, createZstdDecompress, gunzipSync, type Gunzip } from 'node:zlib';
+import { createGunzip, createZstdDecompress, gunzipSync } from 'node:zlib';
 import { getString } from '../../api/json.ts';
 
 /** With larger chunks, more objects survive each garbage collection, and V8 grows its heap. */
@@ -57,12 +57,7 @@ export async function* decompress(
 /** Saves the stream for a small file. Returns undefined if the data is large or damaged, because only a stream can read a part of it. */
 function gunzipWhole(data: Buffer): Buffer | undefined {
   try {
-    // The types of Node.js ignore the option `info`.
-    const { buffer, engine } = gunzipSync(data, { info: true, maxOutputLength: CHUNK_BYTES }) as unknown as {
-      buffer: Buffer;
-      engine: Gunzip;
-    };
-    return engine.bytesWritten === data.length ? buffer : undefined;
+    return gunzipSync(data, { maxOutputLength: CHUNK_BYTES, rejectGarbageAfterEnd: true });
   } catch {
     return undefined;
   }
@@ -81,17 +76,14 @@ async function* decode(
       bytes += chunk.length;
       yield chunk;
     }
-    // Node.js 22 reports no error for an unfinished zstd frame, but only such a frame consumes another byte.
-    if (tool === 'zstd') yield Buffer.of(0);
   }
   try {
     yield* pipeline(feed, decoder, () => undefined);
   } catch (error) {
     const code = getString(error, 'code') ?? '';
     if (!/^(?:Z_|ZSTD_|ERR_STREAM_PUSH_AFTER_EOF)/.test(code)) throw error;
-    // The added byte does not start a frame. If another byte is at fault, the count below shows it.
-    if (code !== 'ZSTD_error_prefix_unknown') throw new DecompressionError(tool, code === 'Z_BUF_ERROR');
+    throw new DecompressionError(tool, code === 'Z_BUF_ERROR');
   }
-  // A decoder ends without an error at zero padding, and in Node.js 22 also after the first zstd frame.
-  if (decoder.bytesWritten !== bytes) throw new DecompressionError(tool, decoder.bytesWritten > bytes);
+  // A decoder ends without an error at zero padding, and at other data after a zstd frame.
+  if (decoder.bytesWritten !== bytes) throw new DecompressionError(tool, false);
 }

@@ -15,7 +15,7 @@ export function readRetryPolicy(error: unknown): {
   readonly retryAfterMs: number;
 } {
   if (typeof error !== 'object' || error === null) return { retry: 'backoff', retryAfterMs: 0 };
-  const retry: unknown = 'retry' in error ? error.retry : undefined;
+  const retry = 'retry' in error ? error.retry : undefined;
   const retryAfterMs = readRetryDelay(error);
   if (retry === 'terminal') return { retry, retryAfterMs: 0 };
   if (retry === 'after' && retryAfterMs > 0) return { retry, retryAfterMs };

@@ -66,7 +66,7 @@ const FILTER: Command = {
   args: ['filter'],
   findings({ out }, { hasSizes, spelling }) {
     // Damaged events are passed through unchanged, even when they are wrapped in a record.
-    const lines = out.split('\n').filter((line) => 'verb' in Object(tryParse(line)));
+    const lines = out.split('\n').filter((line) => Object.hasOwn(tryParse(line) ?? {}, 'verb'));
     const normalizeLine = (line: string): string => {
       if (hasSizes !== false) return spelling === undefined ? line : toPlainJson(line);
       const { auditID, stage, verb, requestURI } = parse(line);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isObjectName } from '../../../src/api/names.ts';
 import { ApiError } from '../../support/api.ts';
 import { METADATA_RULES, REQUEST_RULES } from '../../support/fleet.ts';
@@ -179,7 +179,7 @@ describe('names at the length limit', () => {
     });
     const atLimit = fc.integer({ min: 250, max: 256 }).map((length) => 'n'.repeat(length));
     await fc.assert(
-      fc.asyncProperty(fc.oneof(dotted, odd, atLimit), async (name) => {
+      fc.property(fc.oneof(dotted, odd, atLimit), async (name) => {
         const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } };
         const taken = await s.api.create(configMaps(other), body, { dryRun: true }).then(
           () => true,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Api, KubeObject } from '../../support/api.ts';
 import { eventually } from '../../support/eventually.ts';
 import { METADATA_RULES } from '../../support/fleet.ts';
@@ -77,7 +77,7 @@ function pickManagedFields(found: KubeObject | undefined) {
 test('the operator repairs its ConfigMap after any sequence of edits and deletions', async () => {
   const before = await s.fleet.release('c');
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 4 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 1, maxLength: 4 }), async (steps) => {
       // The API server rejects the tenant's changes while the ConfigMap is immutable, terminating or gone.
       for (const each of steps)
         await (each === 'delete' ? tenant.delete(path) : tenant.mergePatch(path, each)).catch(

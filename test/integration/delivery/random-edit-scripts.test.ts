@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ApiError } from '../../support/api.ts';
 import { readEndState, replaceName } from '../../support/end-state.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -213,7 +213,7 @@ async function runTogether(scripts: readonly Script[], from: number): Promise<st
 test(
   `${SCRIPTS} random edit sequences (seed ${SEED}) converge to the same state as an undisturbed cluster`,
   async () => {
-    const scripts = fc.sample(script, { numRuns: SCRIPTS, seed: SEED });
+    const scripts = await fc.sample(script, { numRuns: SCRIPTS, seed: SEED });
     const failures: string[] = [];
     const SIDE_BY_SIDE = 10;
     for (let from = 0; from < scripts.length; from += SIDE_BY_SIDE) {

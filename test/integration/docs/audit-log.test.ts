@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { chmodSync, existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { createServer, request } from 'node:https';
+import type { Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig, type Api, type RawOptions } from '../../support/api.ts';
@@ -263,7 +264,7 @@ describe('what is never recorded', () => {
     const headers = { Authorization: `Bearer ${JANE.token}`, Connection: 'Upgrade', Upgrade: 'SPDY/3.1' };
     const [, socket] = (await once(request(url, { ca: admin.ca, headers }).end(), 'upgrade')) as [
       unknown,
-      NodeJS.Socket,
+      Socket,
     ];
     socket.write('typed-text');
     expect(String(await once(socket, 'data'))).toBe('typed-text');

@@ -21,7 +21,7 @@ export async function assertFiltersSecrets(collector: Collector, forms: readonly
   );
   for (const answer of await filter(cut, 'text')) {
     assert.equal(answer.search(any), -1, answer);
-    assert.ok('user' in JSON.parse(answer));
+    assert.ok('user' in (JSON.parse(answer) as object));
   }
   console.log(`${collector}: removes the secrets of ${lines.length} whole and ${cut.length} cut events`);
 }

@@ -89,7 +89,7 @@ export class FaultProxy {
    * a bookmark every minute, and ends after its `timeoutSeconds`.
    * @param kubeconfig the path of the real server's kubeconfig, which must use a token
    */
-  static async start(kubeconfig: string, clock: Clock = systemClock): Promise<FaultProxy> {
+  static async start(kubeconfig: string, clock = systemClock): Promise<FaultProxy> {
     const { ca, server: target, token } = await readKubeconfig(kubeconfig);
     const authority = createAuthority('fault-proxy-ca');
     const { cert, key } = authority.issue('fault-proxy', ['127.0.0.1']);

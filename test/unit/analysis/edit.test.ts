@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { editText } from '../../../src/analysis/edit/edit-text.ts';
 import { checkInput } from '../../../src/cli/input/policies.ts';
@@ -130,13 +130,13 @@ const change = fc.oneof(
   ),
 );
 
-test('an edit applies the change and preserves comments in every file format and style', () => {
+test('an edit applies the change and preserves comments in every file format and style', async () => {
   const style = fc.record({
     indentSeq: fc.boolean(),
     collectionStyle: fc.constantFrom('any' as const, 'any' as const, 'flow' as const),
     defaultStringType: fc.constantFrom('PLAIN' as const, 'QUOTE_DOUBLE' as const, 'QUOTE_SINGLE' as const),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...Object.keys(WRAPPINGS)), style, change, (name, options, one) => {
       const rules = stringify(POLICY.rules, { ...options, defaultKeyType: 'PLAIN' });
       const isIndented = options.indentSeq || options.collectionStyle === 'flow';

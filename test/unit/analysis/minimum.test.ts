@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { diffRequests } from '../../../src/analysis/diff/changes.ts';
 import { computeOutcome, categorizeRequest } from '../../../src/analysis/diff/outcome.ts';
 import { lintPolicy } from '../../../src/analysis/lint/lint.ts';
@@ -82,9 +82,9 @@ function isBelow(minimum: AuditPolicy, one: AuditPolicy, request: RequestAttribu
   );
 }
 
-test('checkMinimum finds exactly the requests recorded below the required level', () => {
+test('checkMinimum finds exactly the requests recorded below the required level', async () => {
   let found = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(policy, policy, (minimum, now) => {
       const { shortfalls, isUndecided } = checkMinimum({ policy: minimum, reasons: [] }, now);
       const isShortfall = (request: RequestAttributes) => isBelow(minimum, now, request);
@@ -301,8 +301,8 @@ test.each([
   },
 );
 
-test('fixing a policy to meet a random minimum policy never drops events that were recorded before', () => {
-  fc.assert(
+test('fixing a policy to meet a random minimum policy never drops events that were recorded before', async () => {
+  await fc.assert(
     fc.property(policy, policy, (demands, before) => {
       expect(listLosses(before, repairPolicy({ policy: demands, reasons: [] }, before))).toEqual([]);
     }),
@@ -310,12 +310,12 @@ test('fixing a policy to meet a random minimum policy never drops events that we
   );
 });
 
-test('a policy that is fixed to meet a minimum policy does not start recording requests that the minimum exempts', () => {
+test('a policy that is fixed to meet a minimum policy does not start recording requests that the minimum exempts', async () => {
   // A rule cannot require membership in two groups, so only the minimum has groups in this test.
   const withoutGroups = policy.map(({ rules = [] }) => ({
     rules: rules.map((rule) => ({ ...rule, userGroups: [] })),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(policy, withoutGroups, (demands, before) => {
       const after = repairPolicy({ policy: demands, reasons: [] }, before);
       const exempted = REQUESTS.filter((request) => evaluate(demands, request).level === 'None');

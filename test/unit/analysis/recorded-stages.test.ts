@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compileRule, type RequestAttributes } from '../../../src/policy/evaluate.ts';
 import { isLongRunning, LONG_RUNNING } from '../../../src/analysis/recorded-stages.ts';
 
@@ -17,9 +17,9 @@ const request: fc.Arbitrary<RequestAttributes> = fc.record({
   isResourceRequest: fc.boolean(),
 });
 
-test('the LONG_RUNNING patterns match the same requests as isLongRunning', () => {
+test('the LONG_RUNNING patterns match the same requests as isLongRunning', async () => {
   const patterns = LONG_RUNNING.map((pattern) => compileRule({ level: 'None', ...pattern }));
-  fc.assert(
+  await fc.assert(
     fc.property(request, (one) => {
       expect(patterns.some((matches) => matches(one))).toBe(isLongRunning(one));
     }),

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyCharacter } from '../../support/any-character.ts';
 import { cluster, policy, run } from './run.ts';
 import { sampleOrFull } from '../../support/sample-size.ts';
@@ -73,7 +73,7 @@ describe.each(COMMANDS.map((args) => ({ name: args.join(' '), args })))('$name',
       fc.string({ unit: anyCharacter, maxLength: 60 }),
     );
     await fc.assert(
-      fc.asyncProperty(text, async (stdin) => {
+      fc.property(text, async (stdin) => {
         const { code, out, err } = await run(args, { stdin });
         expect([0, 1, 2]).toContain(code);
         expect((out + err).replaceAll(/[\n\t]/g, '')).toMatch(SAFE);

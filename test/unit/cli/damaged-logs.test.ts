@@ -26,7 +26,7 @@ async function* inChunks(bytes: Buffer, size: number): AsyncGenerator<Buffer> {
 describe.each([
   { name: 'one.gz', parts: [gzip(FIRST + SECOND)], unseenCuts: [0] },
   { name: 'two.gz', parts: [gzip(FIRST), gzip(SECOND)], unseenCuts: [0] },
-  { name: 'one.zst', parts: [zstd(FIRST + SECOND)], unseenCuts: [0, 1, 2, 3] },
+  { name: 'one.zst', parts: [zstd(FIRST + SECOND)], unseenCuts: [0] },
   { name: 'two.zst', parts: [zstd(FIRST), zstd(SECOND)], unseenCuts: [0, 1, 2, 3] },
 ])('$name beside a whole log', ({ name, parts, unseenCuts }) => {
   const bytes = Buffer.concat(parts);

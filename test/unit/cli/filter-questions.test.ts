@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { jest } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Timeline } from '../../../src/cli/commands/filter/timeline.ts';
 import { Table } from '../../../src/cli/output/table.ts';
 import { compileWildcards } from '../../../src/logs/search/wildcard.ts';
@@ -129,12 +129,12 @@ test.each(QUESTIONS.map(([, question = '', options = '']) => [question, options]
 test('a table can hold the 130,000 events of one document', () =>
   expect(new Table(['A']).withHeader(Array<string[]>(130_000).fill(['x']))).toHaveLength(260_002));
 
-test('a timeline is sorted stably, however many rows are compressed', () => {
+test('a timeline is sorted stably, however many rows are compressed', async () => {
   const anyRows = fc.array(fc.tuple(fc.nat(50), fc.array(fc.string({ unit: 'binary' }), { maxLength: 2 })), {
     maxLength: 400,
     size: 'max',
   });
-  fc.assert(
+  await fc.assert(
     fc.property(anyRows, fc.integer({ min: 100, max: 50_000 }), (rows, maxRunCharacters) => {
       const timeline = new Timeline(maxRunCharacters);
       timeline.add(rows);
@@ -145,10 +145,10 @@ test('a timeline is sorted stably, however many rows are compressed', () => {
   );
 });
 
-test('a wildcard matches as the corresponding regular expression does', () => {
+test('a wildcard matches as the corresponding regular expression does', async () => {
   const anyText = (...units: string[]) =>
     fc.string({ unit: fc.constantFrom(...units), minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(anyText('a', 'b', '*'), anyText('a', 'b'), (pattern, text) => {
       expect(compileWildcards([pattern])(text)).toBe(
         new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(text),

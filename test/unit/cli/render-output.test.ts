@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { METADATA_OUTPUT, TestFolder, cluster, parseDocuments, policy, release, run } from './run.ts';
 
@@ -65,7 +65,7 @@ describe('deterministic output', () => {
     expect(parseDocuments(expected)).toHaveLength(4);
     const order = fc.shuffledSubarray(all, { minLength: all.length });
     await fc.assert(
-      fc.asyncProperty(order, fc.integer({ min: 1, max: all.length }), async (texts, size) => {
+      fc.property(order, fc.integer({ min: 1, max: all.length }), async (texts, size) => {
         const files = Array.from({ length: Math.ceil(texts.length / size) }, (_, i) =>
           folder.write(`spread/${i}.yaml`, texts.slice(i * size, (i + 1) * size).join('---\n')),
         );
@@ -80,7 +80,7 @@ describe('deterministic output', () => {
     const files = all.map((text, i) => folder.write(`ordered/${i}.yaml`, text));
     const expected = await run(['render', ...files]);
     await fc.assert(
-      fc.asyncProperty(fc.shuffledSubarray(files, { minLength: files.length }), async (order) => {
+      fc.property(fc.shuffledSubarray(files, { minLength: files.length }), async (order) => {
         expect(await run(['render', ...order])).toEqual(expected);
       }),
       { numRuns: 50 },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyCharacter } from '../../support/any-character.ts';
 import { parse } from 'yaml';
 import { displayWidth, isPrintable, printable, printableJson } from '../../../src/cli/output/terminal.ts';
@@ -35,8 +35,8 @@ test('non-Latin letters, emoji, newlines and tabs are not escaped', () => {
   expect(isPrintable(harmless)).toBe(true);
 });
 
-test('control characters are escaped, and escaping is idempotent', () => {
-  fc.assert(
+test('control characters are escaped, and escaping is idempotent', async () => {
+  await fc.assert(
     fc.property(text, (raw) => {
       const shown = printable(raw);
       expect(shown.replaceAll(/[\n\t]/g, '')).not.toMatch(UNSAFE);
@@ -45,8 +45,8 @@ test('control characters are escaped, and escaping is idempotent', () => {
   );
 });
 
-test('escaped JSON has no control characters and parses to the same values', () => {
-  fc.assert(
+test('escaped JSON has no control characters and parses to the same values', async () => {
+  await fc.assert(
     fc.property(text, (raw) => {
       const json = printableJson(JSON.stringify({ [raw]: raw }, null, 2));
       expect(json.replaceAll('\n', '')).not.toMatch(UNSAFE);
@@ -55,8 +55,8 @@ test('escaped JSON has no control characters and parses to the same values', () 
   );
 });
 
-test('escaped YAML has no control characters and parses to the same values', () => {
-  fc.assert(
+test('escaped YAML has no control characters and parses to the same values', async () => {
+  await fc.assert(
     fc.property(fc.array(text.filter((raw) => raw.isWellFormed())), (values) => {
       const yaml = toYaml([{ values, data: { policy: values.join('\n') } }]);
       expect(yaml.replaceAll(/[\n\t]/g, '')).not.toMatch(UNSAFE);

@@ -27,13 +27,14 @@ test('the licence file has the name, version and licence of each bundled package
   const map = JSON.parse(readFileSync(join(folder, 'audit-policy-operator.mjs.map'), 'utf8')) as {
     sources: string[];
   };
-  const names = map.sources
-    .map((source) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source)?.[1])
-    .filter((name) => name !== undefined);
-  expect(new Set(names).size).toBeGreaterThan(15);
+  const packages = map.sources
+    .map((source) => /(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/.exec(source)?.[0])
+    .filter((path) => path !== undefined);
+  expect(new Set(packages).size).toBeGreaterThan(15);
   const licenses = readFileSync(join(folder, 'THIRD_PARTY_LICENSES.txt'), 'utf8');
-  const missing = [...new Set(names)].filter((name) => {
-    const { version, license } = JSON.parse(readFileSync(`node_modules/${name}/package.json`, 'utf8')) as {
+  const missing = [...new Set(packages)].filter((path) => {
+    const { name, version, license } = JSON.parse(readFileSync(`${path}package.json`, 'utf8')) as {
+      name: string;
       version: string;
       license: string;
     };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compilePolicy, evaluate, type RequestAttributes } from '../../../src/policy/evaluate.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../../src/policy/types.ts';
 import { plainPolicy, arbitraryPolicy, request, buildVocabulary } from '../support/arbitraries/policies.ts';
@@ -216,8 +216,8 @@ function findRuleNaively({ rules = [] }: AuditPolicy, attributes: RequestAttribu
 }
 
 describe('property-based tests', () => {
-  test('evaluation agrees with a simple reference implementation', () => {
-    fc.assert(
+  test('evaluation agrees with a simple reference implementation', async () => {
+    await fc.assert(
       fc.property(plainPolicy, request, (policy, attributes) => {
         const decision = evaluate(policy, attributes);
         expect(decision.rule).toBe(findRuleNaively(policy, attributes));
@@ -227,8 +227,8 @@ describe('property-based tests', () => {
     );
   });
 
-  test('the evaluator returns a decision even if the input contains arbitrary strings', () => {
-    fc.assert(
+  test('the evaluator returns a decision even if the input contains arbitrary strings', async () => {
+    await fc.assert(
       fc.property(
         arbitraryPolicy(buildVocabulary(hostileString)),
         request,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isDeepStrictEqual } from 'node:util';
 import { evaluate } from '../../../src/policy/evaluate.ts';
 import { fingerprint } from '../../../src/policy/hash.ts';
@@ -173,16 +173,16 @@ function edits<T>(value: T): T[] {
 }
 
 describe('property-based tests', () => {
-  test('a policy with reordered keys and lists has the same fingerprint', () => {
-    fc.assert(
+  test('a policy with reordered keys and lists has the same fingerprint', async () => {
+    await fc.assert(
       fc.property(plainPolicy, (policy) => {
         expect(fingerprint(respell(policy) as AuditPolicy)).toBe(fingerprint(policy));
       }),
     );
   });
 
-  test('reordering keys and lists preserves all decisions, and any edit that changes a decision changes the fingerprint', () => {
-    fc.assert(
+  test('reordering keys and lists preserves all decisions, and any edit that changes a decision changes the fingerprint', async () => {
+    await fc.assert(
       fc.property(plainPolicy, fc.array(request, { minLength: 5, maxLength: 20 }), (policy, requests) => {
         const decisions = (of: AuditPolicy) => requests.map((attributes) => evaluate(of, attributes));
         const original = decisions(policy);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { withChanges } from '../../../src/policy/change.ts';
 import { readPolicyFile, readPolicySpec, type PolicyContent } from '../../../src/policy/content.ts';
 import type { Problem } from '../../../src/policy/problem.ts';
@@ -163,9 +163,9 @@ test('applying the automatic fix to each sample typo results in a valid policy',
   ]);
 });
 
-test('each automatic fix resolves the corresponding problem, even if the rule has several mistakes', () => {
+test('each automatic fix resolves the corresponding problem, even if the rule has several mistakes', async () => {
   const mistake = fc.constantFrom(...FIXABLE.map(([written]) => written), ...AMBIGUOUS);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(mistake, { minLength: 2, maxLength: 3 }), (mistakes) => {
       const policy = withRule(mistakes.reduce((all, one) => ({ ...all, ...one })));
       for (const { changes, path, message } of readFile(policy).problems) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isObject } from '../../../src/api/json.ts';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
 import { formatCodePoint } from '../../../src/policy/characters.ts';
@@ -207,13 +207,13 @@ describe('typographic and invisible characters in pasted text', () => {
     },
   );
 
-  test('validation reports typographic and invisible characters at either end of a value in any policy', () => {
+  test('validation reports typographic and invisible characters at either end of a value in any policy', async () => {
     const edits = fc.constantFrom<(character: string) => Edit>(
       (character) => (text) => character + text,
       (character) => (text) => text + character,
       (character) => (text) => character + text + character,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         plainPolicy,
         fc.constantFrom(...LOOKALIKES),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isJson, looksLikeJson, readJson } from '../../../src/policy/yaml/read-json.ts';
 import type { Path } from '../../../src/policy/yaml/tree.ts';
 
@@ -12,9 +12,9 @@ function read(text: string, maxDepth = 100) {
   return { value, repeated };
 }
 
-test('the JSON reader parses any JSON value like JSON.parse, regardless of formatting', () => {
+test('the JSON reader parses any JSON value like JSON.parse, regardless of formatting', async () => {
   const value = fc.jsonValue({ stringUnit: 'binary' });
-  fc.assert(
+  await fc.assert(
     fc.property(value, fc.constantFrom(undefined, 1, '\t'), (json, space) => {
       const text = JSON.stringify(json, null, space);
       expect(read(text).value).toEqual(JSON.parse(text));

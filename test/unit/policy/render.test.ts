@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDocuments } from '../../../src/policy/yaml/documents.ts';
 import { sha256Hex } from '../../../src/policy/hash.ts';
 import { roundTripPolicy, renderPolicy } from '../../../src/policy/render/render.ts';
@@ -165,8 +165,8 @@ describe('rendering strings', () => {
 const withoutUnicodeBreaks = nastyString.map((text) => text.toWellFormed().replace(/[\u2028\u2029]/g, ' '));
 
 describe('property-based tests', () => {
-  test('a rendered policy parses back to the same policy', () => {
-    fc.assert(
+  test('a rendered policy parses back to the same policy', async () => {
+    await fc.assert(
       fc.property(arbitraryPolicy(buildVocabulary(withoutUnicodeBreaks)), (policy) => {
         const [read] = parseDocuments(renderYaml(policy));
         expect(read?.problems).toEqual([]);
@@ -181,8 +181,8 @@ describe('property-based tests', () => {
     expect(parseDocuments(renderYaml(policy))[0]?.problems).toEqual([]);
   });
 
-  test('roundTripPolicy reports strings that the renderer would reject or change', () => {
-    fc.assert(
+  test('roundTripPolicy reports strings that the renderer would reject or change', async () => {
+    await fc.assert(
       fc.property(hostileString, (text) => {
         const policy = { rules: [{ level: 'None', users: [text] }] };
         const read = roundTripPolicy(policy);
@@ -195,8 +195,8 @@ describe('property-based tests', () => {
     );
   });
 
-  test('the order of keys in a policy does not affect the rendered output', () => {
-    fc.assert(
+  test('the order of keys in a policy does not affect the rendered output', async () => {
+    await fc.assert(
       fc.property(arbitraryPolicy(buildVocabulary(nastyString)), (policy) => {
         const reverseKeys = (value: unknown): unknown => {
           if (Array.isArray(value)) return value.map(reverseKeys);

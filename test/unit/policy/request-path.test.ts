@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   toHttpMethod,
   parseSelectedName,
@@ -110,7 +110,7 @@ test.each(SAMPLES.map((sample) => [`${sample.method} ${sample.path}`, sample] as
   },
 );
 
-test('parsing a URI with the audit verb gives the same result as parsing it with the HTTP method', () => {
+test('parsing a URI with the audit verb gives the same result as parsing it with the HTTP method', async () => {
   const segment = fc.constantFrom(
     'api',
     'apis',
@@ -142,7 +142,7 @@ test('parsing a URI with the audit verb gives the same result as parsing it with
   const uri = fc
     .tuple(fc.array(segment, { maxLength: 9 }), query)
     .map(([parts, rest]) => `/${parts.join('/')}${rest}`);
-  fc.assert(
+  await fc.assert(
     fc.property(uri, fc.constantFrom('get', 'post', 'put', 'patch', 'delete'), (text, method) => {
       const expected = parseRequest(method, text);
       expect(parseEventUri(expected.verb, text)).toEqual(expected);

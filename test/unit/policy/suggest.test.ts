@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findClosest } from '../../../src/policy/suggest.ts';
 import { LEVELS, STAGES } from '../../../src/policy/types.ts';
 
@@ -36,7 +36,7 @@ test('the spelling suggestion is the closest word, or the first candidate if the
   expect(findClosest('abcdx', ['abcd1', 'abcd2'])).toBe('abcd1');
 });
 
-test('a level name with five or more letters and one typo is corrected to the intended level', () => {
+test('a level name with five or more letters and one typo is corrected to the intended level', async () => {
   const word = fc.constantFrom(...LEVELS.filter((level) => level.length > 4));
   const edited = fc
     .tuple(word, fc.nat(), fc.constantFrom('', 'z'))
@@ -44,5 +44,5 @@ test('a level name with five or more letters and one typo is corrected to the in
       const index = at % level.length;
       return [level, level.slice(0, index) + by + level.slice(index + 1)];
     });
-  fc.assert(fc.property(edited, ([level, damaged]) => expect(suggestLevel(damaged)).toBe(level)));
+  await fc.assert(fc.property(edited, ([level, damaged]) => expect(suggestLevel(damaged)).toBe(level)));
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TextLocation } from '../../../src/policy/yaml/text-location.ts';
 
 test.each([
@@ -15,9 +15,9 @@ test.each([
   expect(new TextLocation(text).getPosition(offset)).toEqual({ line, column }),
 );
 
-test('the position returned for an offset does not depend on earlier lookups', () => {
+test('the position returned for an offset does not depend on earlier lookups', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'é', '😀', '\n', '\r\n') });
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.array(fc.nat(60)), (source, offsets) => {
       const one = new TextLocation(source);
       for (const offset of offsets)

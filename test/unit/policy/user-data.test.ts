@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readPolicyFile, readPolicySpec } from '../../../src/policy/content.ts';
 import { formatProblemLine } from '../../../src/policy/problem.ts';
 import { renderPolicy } from '../../../src/policy/render/render.ts';
@@ -42,7 +42,7 @@ test('template syntax is allowed in comments and metadata, which are not rendere
   expect(readPolicyFile(text).accepted?.yaml).toContain('a{b}');
 });
 
-test('a policy is accepted only if its rendered text has no Jinja delimiter and no final empty line', () => {
+test('a policy is accepted only if its rendered text has no Jinja delimiter and no final empty line', async () => {
   const name = fc.string({ unit: fc.constantFrom('{', '{', '%', '#', ' ', '\n', 'a', 'a'.repeat(79)) });
   const rule = fc.oneof(
     ...['users', 'userGroups', 'verbs', 'namespaces'].map((field) => fc.record({ [field]: fc.tuple(name) })),
@@ -50,7 +50,7 @@ test('a policy is accepted only if its rendered text has no Jinja delimiter and 
     name.map((text) => ({ resources: [{}, { resources: [text] }] })),
     name.map((text) => ({ resources: [{ resources: ['pods'], resourceNames: [text] }] })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(rule, (fields) => {
       const policy = { rules: [{ level: 'Metadata', ...fields }] };
       const rendered = renderPolicy(policy);

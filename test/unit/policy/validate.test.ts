@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NEWEST_TESTED, type KubernetesVersion } from '../../../src/policy/kubernetes-version.ts';
 import { readPolicySpec } from '../../../src/policy/content.ts';
 import { formatProblemLine } from '../../../src/policy/problem.ts';
@@ -302,8 +302,8 @@ describe('problems reported to the policy author', () => {
 });
 
 describe('property-based tests', () => {
-  test('validation never throws, and the loader rejects every policy that the validator rejects', () => {
-    fc.assert(
+  test('validation never throws, and the loader rejects every policy that the validator rejects', async () => {
+    await fc.assert(
       fc.property(
         arbitraryPolicy(buildVocabulary(hostileString)),
         fc.constantFrom(V135, NEWEST_TESTED),
@@ -318,8 +318,8 @@ describe('property-based tests', () => {
     );
   });
 
-  test('a newer Kubernetes version accepts every policy that an older version accepts', () => {
-    fc.assert(
+  test('a newer Kubernetes version accepts every policy that an older version accepts', async () => {
+    await fc.assert(
       fc.property(plainPolicy, (policy) => {
         fc.pre(predictLoadError(policy, V135) === undefined);
         expect(predictLoadError(policy, NEWEST_TESTED)).toBeUndefined();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { buildEvent } from '../../collectors/large-events.ts';
 import { sampleOrFull } from '../../support/sample-size.ts';
 import { ACCEPTED, INVALID, POD_LOG, Rig, toRecords } from './rig.ts';
@@ -76,9 +76,9 @@ async function play(log: string, history: [(typeof STEPS)[number], number][]) {
 }
 
 describe.each(['audit.log', POD_LOG])('the log %s', (log) => {
-  test('no history of rotations, kills, torn lines and rejections loses an event', () =>
-    fc.assert(
-      fc.asyncProperty(histories, async (history) => {
+  test('no history of rotations, kills, torn lines and rejections loses an event', async () =>
+    await fc.assert(
+      fc.property(histories, async (history) => {
         const { kept, lost } = await play(log, history);
         expect(lost).toEqual([]);
         expect(kept.join()).not.toContain('forged');
@@ -86,9 +86,9 @@ describe.each(['audit.log', POD_LOG])('the log %s', (log) => {
       { numRuns: sampleOrFull(100, 3000) },
     ));
 
-  test('without a kill, no event is repeated', () =>
-    fc.assert(
-      fc.asyncProperty(histories, async (history) => {
+  test('without a kill, no event is repeated', async () =>
+    await fc.assert(
+      fc.property(histories, async (history) => {
         const { whole, written } = await play(
           log,
           history.filter(([step]) => step !== 'kill'),

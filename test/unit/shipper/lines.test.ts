@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LineDecoder, MAX_LINE_BYTES, splitEvents } from '../../../src/shipper/lines.ts';
 import { MIN_EVENT_BYTES, shortenEvent } from '../../../src/shipper/shorten.ts';
 import {
@@ -36,14 +36,14 @@ const words = fc.constantFrom(
 );
 const sizes = fc.integer({ min: 1, max: 200 });
 
-test("a Pod's log gives exactly its standard output, whatever the lines contain", () => {
+test("a Pod's log gives exactly its standard output, whatever the lines contain", async () => {
   const lines = fc.array(
     fc.record({
       text: fc.string({ unit: words, minLength: 1 }),
       stream: fc.constantFrom('stdout', 'stderr'),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(lines, sizes, sizes, (written, recordSize, chunkSize) => {
       const log = Buffer.concat(written.flatMap(({ text, stream }) => toRecords(text, recordSize, stream)));
       const expected = written.filter(({ stream }) => stream === 'stdout').map(({ text }) => `${text}\n`);
@@ -52,7 +52,7 @@ test("a Pod's log gives exactly its standard output, whatever the lines contain"
   );
 });
 
-test('any bytes give the same whole lines in any chunks, and do not hide the next event', () => {
+test('any bytes give the same whole lines in any chunks, and do not hide the next event', async () => {
   const noise = fc.array(
     fc.oneof(
       fc.uint8Array({ maxLength: 4 }),
@@ -61,7 +61,7 @@ test('any bytes give the same whole lines in any chunks, and do not hide the nex
     { size: 'large' },
   );
   const event = buildEvent('next');
-  fc.assert(
+  await fc.assert(
     fc.property(noise, sizes, (parts, size) => {
       const log = Buffer.concat([...parts, Buffer.from('\n'), ...toRecords(event, 100)]);
       const output = decode(log, size);

@@ -25,8 +25,10 @@ begin_image() {
 add_program() {
   install -D "$1" "$root$2"
   # The programs of conda-forge need the loader, although ldd reports them as static.
-  for library in /lib64/ld-linux-x86-64.so.2 $(ldd "$1" 2>/dev/null | grep -o '/[^ ]*'); do
-    install -D "$library" "$root$library"
+  install -D /lib64/ld-linux-x86-64.so.2 "$root/lib64/ld-linux-x86-64.so.2"
+  # The image has no ld.so.cache, so the loader searches only its default folders.
+  for library in $(ldd "$1" 2>/dev/null | grep -o '/[^ ]*'); do
+    install -D "$library" "$root/usr/lib/${library##*/}"
   done
 }
 

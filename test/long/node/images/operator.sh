@@ -12,14 +12,14 @@ ln -s /bin/env "$root/usr/bin/env"
 cp -rL "$(dirname "$(realpath "$(command -v npm)")")/.." "$root/npm"
 ln -s /npm/bin/npm-cli.js "$root/usr/local/bin/npm"
 cp "${NODE_EXTRA_CA_CERTS:-/etc/ssl/certs/ca-certificates.crt}" "$root/etc/ca.crt"
-commit_image docker.io/library/node:24-trixie-slim \
+commit_image docker.io/library/node:26-trixie-slim \
   --env NODE_EXTRA_CA_CERTS=/etc/ca.crt --env "NPM_CONFIG_REGISTRY=$(npm config get registry --logs-max=0)"
 
 # The stand-in for the final base image. Like the original, it has no shell.
 begin_image
 add_program "$workspace/bin/node" /nodejs/bin/node
 echo 'nonroot:x:65532:65532::/home/nonroot:/sbin/nologin' >"$root/etc/passwd"
-commit_image gcr.io/distroless/nodejs24-debian13:nonroot --user 65532
+commit_image gcr.io/distroless/nodejs26-debian13:nonroot --user 65532
 
 buildah build --pull-never --isolation chroot --tag "$operator_image" .
 export_image "$operator_image"

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type ChangeWitness,
   compareDetections,
@@ -111,12 +111,12 @@ test.each<[string, AuditPolicy, AuditPolicy, string, object]>([
   },
 );
 
-test('compareDetections gives the same result as a brute-force evaluation of every request', () => {
+test('compareDetections gives the same result as a brute-force evaluation of every request', async () => {
   const all = listAllRequests();
   const tried = FALCO_DETECTIONS.filter((one) =>
     one.requests.every((ask) => all.some(compileDetection({ ...one, requests: [ask] }))),
   ).map((detection) => [detection, all.filter(compileDetection(detection))] as const);
-  fc.assert(
+  await fc.assert(
     fc.property(smallPolicy, smallPolicy, (before, after) => {
       const [decideBefore, decideAfter] = [compilePolicy(before), compilePolicy(after)];
       const decided = new Map(

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { readPolicySpec } from '../../../../src/policy/content.ts';
 import { FALCO_DETECTIONS } from '../../../../src/analysis/detections/falco.ts';
@@ -251,14 +251,14 @@ test.each<[string, AuditPolicy, string, string]>([
   expect(describeCoverage(policy, name)).toBe(expected);
 });
 
-test('checkCoverage gives the same result as a brute-force evaluation of every request', () => {
+test('checkCoverage gives the same result as a brute-force evaluation of every request', async () => {
   const all = listAllRequests();
   // Skips detections with a pattern that none of these requests matches.
   const tried = FALCO_DETECTIONS.filter((one) =>
     one.requests.every((ask) => all.some(compileDetection({ ...one, requests: [ask] }))),
   ).map((detection) => [detection, all.filter(compileDetection(detection))] as const);
   expect(tried.length).toBeGreaterThan(20);
-  fc.assert(
+  await fc.assert(
     fc.property(smallPolicy, (policy) => {
       const decide = compilePolicy(policy);
       const decided = new Map(all.map((one) => [one, decide(one).rule]));
@@ -274,8 +274,8 @@ test('checkCoverage gives the same result as a brute-force evaluation of every r
   );
 });
 
-test('each coverage gap has an example request that the detection needs but the policy does not record', () => {
-  fc.assert(
+test('each coverage gap has an example request that the detection needs but the policy does not record', async () => {
+  await fc.assert(
     fc.property(smallPolicy, (policy) => {
       const decide = compilePolicy(policy);
       const wrong = checkCoverage(policy, FALCO_DETECTIONS).filter(({ detection, coverage, unseen }) => {
@@ -300,8 +300,8 @@ test('each coverage gap has an example request that the detection needs but the 
   );
 });
 
-test('coverage is computed for every detection, even if the policy contains arbitrary strings', () => {
-  fc.assert(
+test('coverage is computed for every detection, even if the policy contains arbitrary strings', async () => {
+  await fc.assert(
     fc.property(arbitraryPolicy(buildVocabulary(hostileString)), (policy) => {
       expect(checkCoverage(policy, FALCO_DETECTIONS)).toHaveLength(FALCO_DETECTIONS.length);
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RequestAttributes } from '../../../../src/policy/evaluate.ts';
 import { isVerbSupported } from '../../../../src/policy/kubernetes-api.ts';
 import { AUTHENTICATED, UNAUTHENTICATED } from '../../../../src/analysis/request-space/accounts.ts';

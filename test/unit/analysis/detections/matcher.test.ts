@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compileDetection } from '../../../../src/analysis/detections/detection.ts';
 import { FALCO_DETECTIONS } from '../../../../src/analysis/detections/falco.ts';
 import { buildCoverageQueries, collectNames } from '../../../../src/analysis/detections/patterns.ts';
@@ -73,7 +73,7 @@ test.each<[string, Partial<RequestAttributes>, boolean]>([
   expect(detection && compileDetection(detection)({ ...POD, ...change })).toBe(expected);
 });
 
-test('a compiled detection matches exactly the requests that its patterns describe', () => {
+test('a compiled detection matches exactly the requests that its patterns describe', async () => {
   const all = listAllRequests();
   const compiled = FALCO_DETECTIONS.map((detection) => [detection, compileDetection(detection)] as const);
   const sample = fc.array(fc.constantFrom(...all), { minLength: 100, maxLength: 100 });
@@ -89,7 +89,7 @@ test('a compiled detection matches exactly the requests that its patterns descri
     ],
   };
   const words = collectNames([named]);
-  fc.assert(
+  await fc.assert(
     fc.property(sample, (requests) => {
       for (const [detection, matches] of compiled) {
         const questions = buildCoverageQueries(detection, words);

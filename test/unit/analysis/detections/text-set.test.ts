@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   compileStringSet,
   pickRepresentatives,
@@ -30,14 +30,14 @@ test('pickRepresentatives returns the given strings that belong to a set, plus o
   expect(pickRepresentatives({ only: ['b', 'c'], except: ['c'] }, named, ['jane'])).toEqual(['b']);
 });
 
-test('pickRepresentatives returns only members of the set, including every given string that belongs to it', () => {
+test('pickRepresentatives returns only members of the set, including every given string that belongs to it', async () => {
   const text = fc.constantFrom('', 'a', 'b', 'system:', 'system:a', 'jane', 'other-1', 'system:other-1');
   const texts = fc.array(text, { maxLength: 3 });
   const set = fc.record(
     { startsWith: fc.constant('system:'), except: texts, exceptStartsWith: fc.constant('system:a') },
     { requiredKeys: [] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(set, texts, texts, (one, named, likely) => {
       const found = pickRepresentatives(one, named, likely);
       const isIn = compileStringSet(one);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describeRule, diffPolicyFields, diffRuleFields } from '../../../../src/analysis/diff/fields.ts';
 import { diffRules, type RuleEdit } from '../../../../src/analysis/diff/rules.ts';
 import { fingerprint } from '../../../../src/policy/hash.ts';
@@ -107,8 +107,8 @@ describe('diffRules', () => {
     expect(diffRules(before, after)).toEqual(expected);
   });
 
-  test('the rules that the diff does not list as edited are identical and in the same order in both policies', () => {
-    fc.assert(
+  test('the rules that the diff does not list as edited are identical and in the same order in both policies', async () => {
+    await fc.assert(
       fc.property(plainPolicy, plainPolicy, fc.array(fc.nat(9)), (one, other, picks) => {
         // Reuse some rules from the first policy, so that the policies have rules in common.
         const before = one.rules ?? [];
@@ -134,8 +134,8 @@ describe('diffRules', () => {
     );
   });
 
-  test('diffRules reports only moves when the rules of a policy are reordered', () => {
-    fc.assert(
+  test('diffRules reports only moves when the rules of a policy are reordered', async () => {
+    await fc.assert(
       fc.property(
         fc
           .uniqueArray(fc.nat(50), { maxLength: 12 })
@@ -152,8 +152,8 @@ describe('diffRules', () => {
     );
   });
 
-  test('the diff is empty if and only if the fingerprints are equal', () => {
-    fc.assert(
+  test('the diff is empty if and only if the fingerprints are equal', async () => {
+    await fc.assert(
       fc.property(plainPolicy, plainPolicy, fc.boolean(), (one, other, isSame) => {
         const after = isSame ? structuredClone(one) : other;
         const isQuiet =

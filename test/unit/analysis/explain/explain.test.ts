@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { explain, findMismatch } from '../../../../src/analysis/explain.ts';
 import { type RequestAttributes, compileRule, evaluate } from '../../../../src/policy/evaluate.ts';
 import type { AuditPolicy, PolicyRule } from '../../../../src/policy/types.ts';
@@ -25,8 +25,8 @@ const URL = { ...POD, resource: '', namespace: '', name: '', path: '/metrics', i
 const FAILED = { ...POD, user: null, groups: [] };
 
 describe('for any policy and request', () => {
-  test('explain reports the same deciding rule as the evaluator', () => {
-    fc.assert(
+  test('explain reports the same deciding rule as the evaluator', async () => {
+    await fc.assert(
       fc.property(plainPolicy, request, (policy, asked) => {
         const { decision, rules } = explain(policy, asked);
         expect(decision).toEqual(evaluate(policy, asked));
@@ -38,8 +38,8 @@ describe('for any policy and request', () => {
     );
   });
 
-  test('explain reports a mismatch for a rule if and only if the rule does not match the request', () => {
-    fc.assert(
+  test('explain reports a mismatch for a rule if and only if the rule does not match the request', async () => {
+    await fc.assert(
       fc.property(plainPolicy, request, ({ rules = [] }, asked) => {
         for (const rule of rules) {
           const mismatch = findMismatch(rule, asked);

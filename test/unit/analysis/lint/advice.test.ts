@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Finding, lintPolicy } from '../../../../src/analysis/lint/lint.ts';
 import { LINT_RULES } from '../../../../src/analysis/lint/registry.ts';
 import { findSideEffect } from '../../../../src/analysis/lint/safety.ts';
@@ -32,9 +32,9 @@ test.each(samples.map((sample) => [sample.name, sample] as const))(
   },
 );
 
-test('following the lint hints never makes a randomly generated policy worse', () => {
+test('following the lint hints never makes a randomly generated policy worse', async () => {
   let followed = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(generatedSample, (sample) => {
       const result = checkAdvice(sample);
       followed += result.followed;

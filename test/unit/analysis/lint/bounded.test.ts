@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readPolicyFile, readPolicySpec } from '../../../../src/policy/content.ts';
 import { lintPolicy } from '../../../../src/analysis/lint/lint.ts';
 import { PROFILES, type Profile } from '../../../../src/analysis/lint/rule.ts';
@@ -15,8 +15,8 @@ const lint = (rules: object[], options = {}) =>
 const times = (count: number, rule: (i: number) => object): object[] =>
   Array.from({ length: count }, (_, i) => rule(i));
 
-test("the policy treats each lint finding's example request as the finding describes, and every lint check runs to completion", () => {
-  fc.assert(
+test("the policy treats each lint finding's example request as the finding describes, and every lint check runs to completion", async () => {
+  await fc.assert(
     fc.property(plainPolicy, (policy) => {
       const { findings, undecided } = lintPolicy(readPolicySpec({ policy }), { profiles: ALL });
       expect(undecided).toEqual([]);
@@ -29,8 +29,8 @@ test("the policy treats each lint finding's example request as the finding descr
   );
 });
 
-test('lint reports each validation problem exactly once', () => {
-  fc.assert(
+test('lint reports each validation problem exactly once', async () => {
+  await fc.assert(
     fc.property(documentText, (text) => {
       const content = readPolicyFile(text);
       const { findings } = lintPolicy(content, { profiles: ALL });
@@ -53,8 +53,8 @@ test('lint reports each validation problem exactly once', () => {
   );
 });
 
-test('lint does not throw on a policy with arbitrary strings', () => {
-  fc.assert(
+test('lint does not throw on a policy with arbitrary strings', async () => {
+  await fc.assert(
     fc.property(arbitraryPolicy(buildVocabulary(hostileString)), (policy) => {
       expect(() => lintPolicy(readPolicySpec({ policy }), { profiles: ALL })).not.toThrow();
     }),

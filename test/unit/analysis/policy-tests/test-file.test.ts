@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeTestFile } from '../../../../src/analysis/policy-tests/test-file.ts';
 import { formatProblemLine } from '../../../../src/policy/problem.ts';
 
@@ -151,7 +151,7 @@ test.each<[string, [string, string] | string, string[]]>([
   expect(found).toBeUndefined();
 });
 
-test('decoding a corrupted test file returns a test or an error and never throws', () => {
+test('decoding a corrupted test file returns a test or an error and never throws', async () => {
   const pieces = fc.constantFrom(
     '{',
     '}',
@@ -168,7 +168,7 @@ test('decoding a corrupted test file returns a test or an error and never throws
     '*a',
     'x',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(FILE.length), fc.nat(20), pieces, (at, cut, put) => {
       const { test: found, problems } = decodeTestFile(FILE.slice(0, at) + put + FILE.slice(at + cut));
       expect(found === undefined).toBe(problems.some(({ severity }) => severity === 'error'));

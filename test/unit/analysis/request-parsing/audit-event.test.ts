@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toEventRequest } from '../../../../src/analysis/request-parsing/audit-event.ts';
 
 const EVENT = {
@@ -171,7 +171,7 @@ test.each<[string, object, boolean]>([
   },
 );
 
-test('an event with arbitrary fields yields a well-typed request', () => {
+test('an event with arbitrary fields yields a well-typed request', async () => {
   const field = fc.oneof(
     fc.jsonValue(),
     fc.constantFrom('get', '/api/v1/pods?watch=%', '%', 'constructor', ''),
@@ -188,7 +188,7 @@ test('an event with arbitrary fields yields a well-typed request', () => {
     },
     { requiredKeys: [] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(shaped, (value) => {
       const { user, groups, isResourceRequest, ...texts } = toEventRequest(value).request;
       expect(user === null || user !== '').toBe(true);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyCharacter } from '../../../support/any-character.ts';
 import { COMMANDS } from '../../../../src/analysis/request-parsing/kubectl-commands.ts';
 import { predictRequests } from '../../../../src/analysis/request-parsing/kubectl.ts';
@@ -356,7 +356,7 @@ test.each<[string, string[]]>([
   expect(splitShellWords(line)).toEqual(words);
 });
 
-test('for any kubectl command line, predictRequests either returns complete requests or throws an UnclearRequest error', () => {
+test('for any kubectl command line, predictRequests either returns complete requests or throws an UnclearRequest error', async () => {
   const WORDS = [
     'pods',
     'web',
@@ -392,7 +392,7 @@ test('for any kubectl command line, predictRequests either returns complete requ
     fc.string({ unit: anyCharacter, maxLength: 4 }),
   );
   const line = fc.tuple(fc.constantFrom(...Object.keys(COMMANDS)), fc.array(word, { maxLength: 6 }));
-  fc.assert(
+  await fc.assert(
     fc.property(line, ([command, words]) => {
       const found = attempt(() => predictRequests([command, ...words], OBJECTS));
       for (const { target } of found?.steps ?? []) {

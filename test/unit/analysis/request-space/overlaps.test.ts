@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isVerbSupported } from '../../../../src/policy/kubernetes-api.ts';
 import { type RequestAttributes, compilePolicy, compileRule } from '../../../../src/policy/evaluate.ts';
 import {
@@ -115,9 +115,9 @@ describe('overlapping rules in two policies', () => {
     expectValidWitnesses(a, b, found);
   });
 
-  test('the overlap search finds the same pairs of rules as a brute-force evaluation of every request', () => {
+  test('the overlap search finds the same pairs of rules as a brute-force evaluation of every request', async () => {
     const requests = listAllRequests().filter(isVerbSupported);
-    fc.assert(
+    await fc.assert(
       fc.property(smallPolicy, smallPolicy, (a, b) => {
         const found = overlaps(a, b);
         expect(found.undecided).toEqual([]);
@@ -128,8 +128,8 @@ describe('overlapping rules in two policies', () => {
     );
   });
 
-  test('the example request for each overlap reaches both overlapping rules, and the search finds every overlap that random requests reveal', () => {
-    fc.assert(
+  test('the example request for each overlap reaches both overlapping rules, and the search finds every overlap that random requests reveal', async () => {
+    await fc.assert(
       fc.property(
         plainPolicy,
         plainPolicy,
@@ -158,7 +158,7 @@ describe('overlapping rules in two policies', () => {
     expect(options).toContainEqual([0, 2]);
   });
 
-  test('when request patterns are excluded, the overlap search matches a brute-force evaluation of the remaining requests', () => {
+  test('when request patterns are excluded, the overlap search matches a brute-force evaluation of the remaining requests', async () => {
     const any = [{ resources: [{ group: '*' }] }, { isUnauthenticated: true }];
     const none = [{ resources: [{ group: '*', resources: ['*/log'] }] }, { verbs: ['list'], users: ['bob'] }];
     const isOut = none.map((pattern) => compileRule({ level: '', ...pattern }));
@@ -167,7 +167,7 @@ describe('overlapping rules in two policies', () => {
       .filter(
         (one) => (one.isResourceRequest || one.user === null) && !isOut.some((matches) => matches(one)),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(smallPolicy, smallPolicy, (a, b) => {
         const found = overlaps(a, b, { within: () => ({ any, none }) });
         expect(found.undecided).toEqual([]);
@@ -178,7 +178,7 @@ describe('overlapping rules in two policies', () => {
     );
   });
 
-  test('when it is restricted to a request pattern, the overlap search matches a brute-force evaluation of the requests in that pattern', () => {
+  test('when it is restricted to a request pattern, the overlap search matches a brute-force evaluation of the requests in that pattern', async () => {
     const patterns = [
       { resources: [{ group: '*', resources: ['*/log'] }] },
       { nonResourceURLs: ['/api/*'], users: ['alice'] },
@@ -187,7 +187,7 @@ describe('overlapping rules in two policies', () => {
     const requests = listAllRequests()
       .filter(isVerbSupported)
       .filter((one) => isRelevant.some((matches) => matches(one)));
-    fc.assert(
+    await fc.assert(
       fc.property(smallPolicy, smallPolicy, (a, b) => {
         const found = overlaps(a, b, { within: () => ({ any: patterns }) });
         expect(found.undecided).toEqual([]);

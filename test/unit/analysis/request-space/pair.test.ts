@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compilePolicy } from '../../../../src/policy/evaluate.ts';
 import { PolicyPair } from '../../../../src/analysis/request-space/pair.ts';
 import type { RequestPattern } from '../../../../src/analysis/request-space/request-condition.ts';
@@ -8,8 +8,8 @@ import { validRequest } from './small-world.ts';
 
 const ANY_REQUEST: RequestPattern = {};
 
-test('if a random request reaches a rule in each of two policies, the search finds a valid example request for that pair of rules', () => {
-  fc.assert(
+test('if a random request reaches a rule in each of two policies, the search finds a valid example request for that pair of rules', async () => {
+  await fc.assert(
     fc.property(
       plainPolicy,
       plainPolicy,

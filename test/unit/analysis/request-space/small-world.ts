@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isVerbSupported } from '../../../../src/policy/kubernetes-api.ts';
 import type { RequestAttributes } from '../../../../src/policy/evaluate.ts';
 import { plainVocabulary, arbitraryPolicy, request } from '../../support/arbitraries/policies.ts';

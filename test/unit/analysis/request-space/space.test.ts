@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isVerbSupported } from '../../../../src/policy/kubernetes-api.ts';
 import { type RequestAttributes, compilePolicy, compileRule } from '../../../../src/policy/evaluate.ts';
 import type { RequestPattern } from '../../../../src/analysis/request-space/request-condition.ts';
@@ -142,8 +142,8 @@ describe('unreachable rules', () => {
     );
   });
 
-  test('each reachable rule has an example request, and random requests never reach a rule that is reported as unreachable', () => {
-    fc.assert(
+  test('each reachable rule has an example request, and random requests never reach a rule that is reported as unreachable', async () => {
+    await fc.assert(
       fc.property(
         plainPolicy,
         fc.array(validRequest, { minLength: 20, maxLength: 20 }),
@@ -164,9 +164,9 @@ describe('unreachable rules', () => {
     );
   });
 
-  test('the reachability check gives the same result as a brute-force evaluation of every request', () => {
+  test('the reachability check gives the same result as a brute-force evaluation of every request', async () => {
     const requests = listAllRequests();
-    fc.assert(
+    await fc.assert(
       fc.property(smallPolicy, (policy) => {
         const space = new RequestSpace(policy);
         const decide = compilePolicy(policy);
@@ -180,7 +180,7 @@ describe('unreachable rules', () => {
     );
   });
 
-  test('the reachability check gives the same result as a brute-force evaluation of requests from typical accounts', () => {
+  test('the reachability check gives the same result as a brute-force evaluation of requests from typical accounts', async () => {
     const [request] = listAllRequests();
     const users = ['alice', 'system:anonymous', 'system:apiserver', 'system:node:a', 'system:nodes'];
     const groups = [
@@ -197,7 +197,7 @@ describe('unreachable rules', () => {
       users: pickSome([...users, 'system:serviceaccount:a:b']),
       userGroups: pickSome([...groups, ...ofSome.map((name) => `system:${name}`)]),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(rule, { maxLength: 6 }), (list) => {
         const space = new RequestSpace({ rules: list });
         const decide = compilePolicy({ rules: list });
@@ -209,8 +209,8 @@ describe('unreachable rules', () => {
     );
   });
 
-  test('coveredBy lists a minimal set of earlier rules that together shadow an unreachable rule', () => {
-    fc.assert(
+  test('coveredBy lists a minimal set of earlier rules that together shadow an unreachable rule', async () => {
+    await fc.assert(
       fc.property(smallPolicy, (policy) => {
         const space = new RequestSpace(policy);
         const wrong = [...(policy.rules ?? []).entries()].filter(([index, rule]) => {
@@ -239,9 +239,9 @@ describe('findRequest', () => {
     { nonResourceURLs: ['/api/*'], users: ['alice'] },
   ];
 
-  test('findRequest gives the same result as a brute-force evaluation of every request', () => {
+  test('findRequest gives the same result as a brute-force evaluation of every request', async () => {
     const requests = listAllRequests().filter(isVerbSupported);
-    fc.assert(
+    await fc.assert(
       fc.property(smallPolicy, (policy) => {
         const space = new RequestSpace(policy);
         const decide = compilePolicy(policy);

@@ -1,5 +1,5 @@
 import { jest } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyCharacter } from '../../../support/any-character.ts';
 
 import { LineSplitter } from '../../../../src/framework/kube/readers.ts';
@@ -17,8 +17,8 @@ function split(bytes: Buffer, cuts: readonly number[]): string[] {
   return lines;
 }
 
-test('chunk boundaries do not affect how lines are split', () => {
-  fc.assert(
+test('chunk boundaries do not affect how lines are split', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.string({ unit: anyCharacter }).map((text) => text.replaceAll('\n', ''))),
       fc.boolean(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findProxy } from '../../../../src/framework/kube/proxy.ts';
 
 const isDirect = (host: string, NO_PROXY: string) =>
@@ -26,11 +26,11 @@ test('the scheme selects the variable, in either case', () => {
   ]);
 });
 
-test('no malformed entry hides a later entry', () => {
+test('no malformed entry hides a later entry', async () => {
   const parts = fc.array(
     fc.constantFrom('10.0.0.0', '::', 'fd00', '/', ':', '[', ']', '.', '8', '999', '%a', ' '),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(parts, (entry) =>
       ['10.0.0.1', '[fd00::1]'].every((host) => isDirect(host, `${entry.join('')},${host}:443`)),
     ),

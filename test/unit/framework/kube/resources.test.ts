@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { getApiVersion, collectionPath, objectPath } from '../../../../src/framework/kube/resources.ts';
 import { CONFIG_MAPS, type Resource } from '../../../../src/api/kinds.ts';
@@ -24,8 +24,8 @@ test('builds the API paths of collections, objects and subresources', () => {
   expect([getApiVersion(CONFIG_MAPS), getApiVersion(widgets)]).toEqual(['v1', 'example.com/v1beta1']);
 });
 
-test('a name or namespace cannot change the structure of the path', () => {
-  fc.assert(
+test('a name or namespace cannot change the structure of the path', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: 'grapheme', minLength: 1 }),
       fc.string({ minLength: 1 }),

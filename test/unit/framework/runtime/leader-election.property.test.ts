@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LEASE_MS, LeaseWorld, RETRY_MS } from '../../../support/lease-world.ts';
 import { createRandom } from '../../../support/random.ts';
 
@@ -34,7 +34,7 @@ const RUNS = 80;
 test('despite delays, lost messages and frozen processes, a leader is eventually elected and there are never two', async () => {
   let changes = 0;
   await fc.assert(
-    fc.asyncProperty(scenario, async ({ seed, rates, lossPercent, longestDelayMs, mishaps }) => {
+    fc.property(scenario, async ({ seed, rates, lossPercent, longestDelayMs, mishaps }) => {
       const random = createRandom(seed);
       const world = new LeaseWorld();
       world.network = {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { readIdentity } from '../../../../src/framework/runtime/object-identity.ts';
 import { Reflector } from '../../../../src/framework/runtime/reflector.ts';
@@ -158,7 +158,7 @@ function expectNoHotLoop(times: readonly number[]): void {
 }
 
 test('the store converges after any sequence of faults, without hot-looping', async () => {
-  await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 40 }), fc.boolean(), fc.nat(), run), {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 40 }), fc.boolean(), fc.nat(), run), {
     numRuns: 250,
   });
 }, 60_000);

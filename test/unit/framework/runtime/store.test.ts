@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { Store, type StoreChange } from '../../../../src/framework/runtime/store.ts';
 
@@ -186,8 +186,8 @@ interface Server {
   log: { readonly key: string; readonly version: number; readonly after: Item | undefined }[];
 }
 
-test('the store never goes back to an older state, and converges with the server', () => {
-  fc.assert(
+test('the store never goes back to an older state, and converges with the server', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.oneof(action, reading), { maxLength: 60 }), (steps) => {
       const server: Server = { version: 10, objects: new Map(), log: [] };
       const store = new Store<Item>({ tag: ({ tags }) => tags });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { WorkQueue, type WorkQueueOptions } from '../../../../src/framework/runtime/workqueue.ts';
 import { FakeClock, settle } from '../../../support/fake-clock.ts';
@@ -192,7 +192,7 @@ class Model {
 
 test('the workqueue matches a simple reference model for any sequence of calls', async () => {
   await fc.assert(
-    fc.asyncProperty(commands, async (steps) => {
+    fc.property(commands, async (steps) => {
       const { clock, queue } = setup();
       const model = new Model();
       const out: (string | undefined)[] = [];

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { WRAPPERS } from '../../../../bench/simulate/wrappers.ts';
 import { getString } from '../../../../src/api/json.ts';
 import type { Shape } from '../../../corpus/logs/shape.ts';
@@ -166,7 +166,7 @@ test.each(cases)(
   "a client's text changes neither the events nor their cluster: $name",
   async ({ expected, ...shape }) => {
     await fc.assert(
-      fc.asyncProperty(fc.array(anyClientText, { minLength: EVENTS, maxLength: EVENTS }), async (texts) => {
+      fc.property(fc.array(anyClientText, { minLength: EVENTS, maxLength: EVENTS }), async (texts) => {
         const lines = texts.map((text, index) => buildEvent(index, text));
         const { all, wide } = await search(shape, lines);
         expect({ ...all, lines: all.lines.map(summarize).sort() }).toEqual({

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toEventRequest } from '../../../../src/analysis/request-parsing/audit-event.ts';
 import { type EventLine, FIELDS } from '../../../../src/logs/audit-log/event-line.ts';
 import { measureManagedFields } from '../../../../src/logs/simulate/model/managed-fields.ts';
@@ -342,13 +342,13 @@ test('the log reader reassembles a chunked k0s event even if Docker or container
   }
 });
 
-test('the log reader separates the bodies from an event regardless of which fields the bodies contain', () => {
+test('the log reader separates the bodies from an event regardless of which fields the bodies contain', async () => {
   const names = fc.constantFrom('requestObject', 'responseObject', 'a', 'items', '"}', '\\');
   const body = fc.dictionary(
     names,
     fc.oneof(fc.jsonValue(), fc.dictionary(names, fc.dictionary(names, fc.nat()))),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record({ requestObject: body, responseObject: body }, { requiredKeys: [] }), (bodies) => {
       const { annotations, ...head } = EVENT;
       const text = JSON.stringify({ ...head, ...bodies, annotations }).replaceAll(/[<>&]/g, goEscape);
@@ -374,9 +374,16 @@ test('the log reader does not throw on JSON that is nested 100,000 levels deep',
   const lines = [`{"a":${deep}}`, deep, LINE.replace('"annotations":{', `"annotations":{"a":${deep},`)];
   expect(() => find(lines.join('\n'))).not.toThrow();
   expect(find(`{"event":${lines[2]}}`).damaged).toEqual([[1, expect.stringContaining('nested too deeply')]]);
-  const body = `{"metadata":{"managedFields":${'{"a":'.repeat(9000)}1${'}'.repeat(9000)}}}`;
+});
+
+// JSON.stringify overflows the stack only for some objects, such as those with numeric keys.
+test.each([
+  ['a', false],
+  ['0', true],
+])('a wrapped body with the key %j at 9000 levels keeps its event', (key, isBodySkipped) => {
+  const body = `{"metadata":{"managedFields":${`{"${key}":`.repeat(9000)}1${'}'.repeat(9000)}}}`;
   const outer = JSON.stringify(event({ level: 'Request', requestObject: 0 })).replace('t":0', `t":${body}`);
-  expect(find(`{"event": ${outer}}`).events).toMatchObject([{ isBodySkipped: true }]);
+  expect(find(`{"event": ${outer}}`).events).toMatchObject([{ isBodySkipped }]);
   expect(measureManagedFields(body)).toBe(0);
 });
 
@@ -411,9 +418,9 @@ const WRAPPINGS: readonly ((inner: Json) => unknown)[] = [
   (inner) => ({ TableName: 'PrimaryResult', ...inner, user: JSON.stringify(inner.user) }),
 ];
 
-test('the log reader accepts events in any layout, with any indentation and with LF or CRLF line endings', () => {
+test('the log reader accepts events in any layout, with any indentation and with LF or CRLF line endings', async () => {
   const brackets = fc.string({ unit: fc.constantFrom('{', '}', '[', ']', ',', '"', '\\', ' ', '\n', 'a') });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(brackets, { minLength: 1, maxLength: 3 }),
       fc.constantFrom(...LAYOUTS),
@@ -464,7 +471,7 @@ function nest(depth: number, isList: boolean): string {
   return `{"a":${open.repeat(depth - 1)}1${close.repeat(depth - 1)}}`;
 }
 
-test('the log reader accepts events up to the nesting limit and skips deeper events, regardless of the field or wrapper format', () => {
+test('the log reader accepts events up to the nesting limit and skips deeper events, regardless of the field or wrapper format', async () => {
   const wrappings: ((line: string) => string)[] = [
     (line) => line,
     (line) => `cp-0 ${line}`,
@@ -474,7 +481,7 @@ test('the log reader accepts events up to the nesting limit and skips deeper eve
     (line) => line.replace('{', '{\n  ').replace(/\}$/, '\n}'),
   ];
   const fields = [...FIELDS].filter(([, kind]) => kind !== 'text' && kind !== 'time');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...fields),
       fc.constantFrom(...wrappings),

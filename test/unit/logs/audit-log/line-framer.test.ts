@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LineFramer } from '../../../../src/logs/audit-log/line-framer.ts';
 
-test('the line framer preserves every byte and ends each block on a line boundary, regardless of how the input is chunked', () => {
+test('the line framer preserves every byte and ends each block on a line boundary, regardless of how the input is chunked', async () => {
   const chunks = fc.array(fc.string({ unit: fc.constantFrom('a', 'b', '\n', '\r'), maxLength: 6 }));
-  fc.assert(
+  await fc.assert(
     fc.property(chunks, (texts) => {
       const blocks: string[] = [];
       const framer = new LineFramer({

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { planCluster } from '../../../../src/operator/plan/cluster.ts';
 import { appliesPolicyRef } from '../../../../src/operator/plan/facts/deployed-state.ts';
 import type { Observed } from '../../../../src/operator/plan/types.ts';
@@ -144,8 +144,8 @@ function converge(observed: Observed): Observed {
 }
 
 describe('planner invariants for arbitrary states', () => {
-  test('the planner converges: once its writes are applied, the next plan is empty', () => {
-    fc.assert(
+  test('the planner converges: once its writes are applied, the next plan is empty', async () => {
+    await fc.assert(
       fc.property(anyObserved, (observed) => {
         expect(planCluster(converge(observed), settings).actions).toEqual([]);
       }),
@@ -153,8 +153,8 @@ describe('planner invariants for arbitrary states', () => {
     );
   });
 
-  test('a plan that is interrupted after any write still reaches the same final state', () => {
-    fc.assert(
+  test('a plan that is interrupted after any write still reaches the same final state', async () => {
+    await fc.assert(
       fc.property(anyObserved, fc.nat({ max: 3 }), (observed, writes) => {
         const undisturbed = converge(observed);
         const stopped = planCluster(observed, settings)
@@ -168,8 +168,8 @@ describe('planner invariants for arbitrary states', () => {
     );
   });
 
-  test('after a plan is applied, the ConfigMap matches the hash in the HelmRelease values', () => {
-    fc.assert(
+  test('after a plan is applied, the ConfigMap matches the hash in the HelmRelease values', async () => {
+    await fc.assert(
       fc.property(anyObserved, (observed) => {
         const { actions } = planCluster(observed, settings);
         if (!actions.some(({ type }) => /ConfigMap$|SetPolicyRef/.test(type))) return;
@@ -181,8 +181,8 @@ describe('planner invariants for arbitrary states', () => {
     );
   });
 
-  test('a ControllerRevision is created before the HelmRelease values reference its hash', () => {
-    fc.assert(
+  test('a ControllerRevision is created before the HelmRelease values reference its hash', async () => {
+    await fc.assert(
       fc.property(anyObserved, (observed) => {
         const kept = [...observed.storedRevisions];
         const unkept: string[] = [];
@@ -197,8 +197,8 @@ describe('planner invariants for arbitrary states', () => {
     );
   });
 
-  test('the operator writes to a ConfigMap that it does not own only to adopt one that already has the desired revision', () => {
-    fc.assert(
+  test('the operator writes to a ConfigMap that it does not own only to adopt one that already has the desired revision', async () => {
+    await fc.assert(
       fc.property(anyObserved, (observed) => {
         const { configMap: found, policy: named, target: release } = observed;
         // A ConfigMap that the operator's own values reference belongs to the operator, even if another writer has removed its labels.
@@ -217,8 +217,8 @@ describe('planner invariants for arbitrary states', () => {
     );
   });
 
-  test('the HelmRelease values are never written for a paused, dry-run, remote, KCM-managed or suspended cluster', () => {
-    fc.assert(
+  test('the HelmRelease values are never written for a paused, dry-run, remote, KCM-managed or suspended cluster', async () => {
+    await fc.assert(
       fc.property(anyObserved, (observed) => {
         const { deployment: cluster, target: release } = observed;
         const mustNotBeWritten =

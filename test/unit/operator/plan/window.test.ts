@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseSchedule } from '../../../../src/operator/plan/objects/window/parse.ts';
 import { evaluateWindows } from '../../../../src/operator/plan/objects/window/schedule.ts';
 
@@ -59,7 +59,7 @@ const anyWindow = fc.record({
   ),
 });
 
-test('every way of typing a list of windows gives the same windows', () => {
+test('every way of typing a list of windows gives the same windows', async () => {
   const anyStyle = fc.record({
     letters: fc.constantFrom(2, 3, 9),
     digits: fc.constantFrom(1, 2),
@@ -68,7 +68,7 @@ test('every way of typing a list of windows gives the same windows', () => {
     space: fc.constantFrom(' ', '\t ', '\u00a0'),
     letterCase: fc.constantFrom('toString', 'toLowerCase', 'toUpperCase'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyWindow, { minLength: 1, maxLength: 4 }), anyStyle, (windows, style) => {
       const formatTime = (minute: number) =>
         `${String(Math.floor(minute / 60) % 24).padStart(style.digits, '0')}:${String(minute % 60).padStart(2, '0')}`;
@@ -83,12 +83,12 @@ test('every way of typing a list of windows gives the same windows', () => {
   );
 });
 
-test('any text gives either windows or a problem', () => {
+test('any text gives either windows or a problem', async () => {
   const piece = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 2 }),
     fc.constantFrom('Mon', '-', '1:00-2:00', '24:00', ' ', ';', ',', '/', 'UTC'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: piece }), (text) => {
       const { problem, windows } = parseSchedule(text);
       expect(windows.length === 0).toBe(problem !== undefined);
@@ -97,9 +97,9 @@ test('any text gives either windows or a problem', () => {
   );
 });
 
-test('a window agrees with the local clock until its next change, also in the weeks when clocks change', () => {
+test('a window agrees with the local clock until its next change, also in the weeks when clocks change', async () => {
   const anyWeek = fc.constantFrom('03-10', '03-24', '03-31', '09-29', '10-27', '11-03');
-  fc.assert(
+  await fc.assert(
     fc.property(anyWindow, anyWeek, fc.nat(5 * 86_400_000), (window, week, sinceMs) => {
       const { days, minutes, start, timeZone } = window;
       const format = new Intl.DateTimeFormat('en-GB', {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { allow, readReview, deny, writeReview } from '../../../../src/operator/webhook/review.ts';
 
 const REQUEST = {
@@ -35,9 +35,9 @@ test.each([
   ['a deletion without the object', review({ ...REQUEST, operation: 'DELETE', oldObject: null })],
 ])('rejects an AdmissionReview with %s', (_, body) => expect(readReview(body)).toBeUndefined());
 
-test('readReview does not throw for any JSON value', () => {
-  fc.assert(fc.property(fc.jsonValue(), (value) => void readReview(review(value))));
-  fc.assert(fc.property(fc.jsonValue(), (value) => expect(readReview(value)).toBeUndefined()));
+test('readReview does not throw for any JSON value', async () => {
+  await fc.assert(fc.property(fc.jsonValue(), (value) => void readReview(review(value))));
+  await fc.assert(fc.property(fc.jsonValue(), (value) => expect(readReview(value)).toBeUndefined()));
 });
 
 test('the response carries the UID of the request', () => {

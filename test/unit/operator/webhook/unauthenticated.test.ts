@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { listRelevantOperations } from '../../../../src/analysis/lint/enforcement/operations.ts';
 import { findGaps } from '../../../../src/analysis/lint/enforcement/search.ts';
@@ -68,7 +68,7 @@ test('an earlier rule does not hide an omitted stage of failed logins', () => {
   expect(lint(rules, 'AP031')).toHaveLength(1);
 });
 
-test('whatever comes earlier, a rule that newly drops a request without a login is found', () => {
+test('whatever comes earlier, a rule that newly drops a request without a login is found', async () => {
   const some = <T>(...values: T[]) => fc.oneof(fc.constant([]), fc.subarray(values));
   const scope = {
     verbs: some('get', 'list', 'delete'),
@@ -93,7 +93,7 @@ test('whatever comes earlier, a rule that newly drops a request without a login 
       })),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(earlier, { maxLength: 3 }), fc.record(scope), (first, dropped) => {
       const rules = [PODS, ...first, { ...NONE, ...dropped }, ALL];
       const isLost = requests.some((request) => evaluate({ rules }, request).level === 'None');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderPolicy } from '../../../../src/policy/render/render.ts';
 import { plainPolicy } from './policies.ts';
 import { nastyString } from './strings.ts';

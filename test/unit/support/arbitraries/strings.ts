@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyCharacter } from '../../../support/any-character.ts';
 
 /** Characters and words that YAML 1.1, its emitter or Go's quoting treats in a special way. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { recordsNothing } from '../../../../../src/analysis/lint/enforcement/contradiction.ts';
 import { findGaps } from '../../../../../src/analysis/lint/enforcement/search.ts';
 import { evaluate } from '../../../../../src/policy/evaluate.ts';
@@ -75,8 +75,8 @@ describe('for random edits', () => {
       },
     ]);
 
-  test('new harm has a gap whose id the earlier policy did not have', () => {
-    fc.assert(
+  test('new harm has a gap whose id the earlier policy did not have', async () => {
+    await fc.assert(
       fc.property(edit, ([before, after]) => {
         fc.pre(isHarmful(before, after));
         const accepted = findGaps(before).gaps.map(({ id }) => id);
@@ -86,8 +86,8 @@ describe('for random edits', () => {
     );
   });
 
-  test('the example of each new gap is decided by its rule, and fares worse than before', () => {
-    fc.assert(
+  test('the example of each new gap is decided by its rule, and fares worse than before', async () => {
+    await fc.assert(
       fc.property(edit, ([before, after]) => {
         fc.pre(!recordsNothing(after));
         for (const { kind, request, rule } of findGaps(after, { before }).gaps) {

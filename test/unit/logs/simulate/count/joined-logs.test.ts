@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { run } from '../../../cli/run.ts';
 import { event, type Json, simulate } from '../events.ts';
 
@@ -16,8 +16,8 @@ test('simulate detects a file that concatenates the logs of three API servers an
   expect(out).toMatch(/three-servers\.log\.gz:\d+, .* several API servers\. .* one file for each API server/);
 });
 
-test('simulate detects concatenated logs that end at the same time, regardless of their length and order', () => {
-  fc.assert(
+test('simulate detects concatenated logs that end at the same time, regardless of their length and order', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 4, max: 40 }), { minLength: 2, maxLength: 4 }), (lengths) => {
       const logs = lengths.map((length) => minutes(60 - length, 60));
       expect(findJoins(logs.flat())).toEqual([logs[0]!.length + 1]);
@@ -49,9 +49,9 @@ test.each<[string, Json[]]>([
   expect(findJoins(events)).toBeUndefined();
 });
 
-test('simulate does not mistake a randomly ordered export for the logs of several API servers', () => {
+test('simulate does not mistake a randomly ordered export for the logs of several API servers', async () => {
   const shuffled = fc.shuffledSubarray(HOUR, { minLength: HOUR.length });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noBias(shuffled), (events) => findJoins(events) === undefined),
     { numRuns: 20 },
   );

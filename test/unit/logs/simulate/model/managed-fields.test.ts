@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   measureManagedFields,
   withoutManagedFields as cut,
@@ -77,8 +77,8 @@ const table = fc.record({
   rows: fc.array(fc.record({ cells: fc.constant(['a']), object }, { requiredKeys: ['cells'] })),
 });
 
-test('the size of managed fields is exact for an object, a list and a Table', () => {
-  fc.assert(
+test('the size of managed fields is exact for an object, a list and a Table', async () => {
+  await fc.assert(
     fc.property(fc.oneof(object, list, table), (body) => {
       const size = countBytes(toGoJson(body));
       const rest = toGoJson(withoutManagedFields(body));

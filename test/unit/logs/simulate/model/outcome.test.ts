@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Decision } from '../../../../../src/policy/evaluate.ts';
 import { LEVELS } from '../../../../../src/policy/types.ts';
 import { computeOutcome } from '../../../../../src/logs/simulate/model/outcome.ts';
@@ -77,8 +77,8 @@ function applyDecision(event: Json, { level, omitManagedFields }: Decision): Jso
   };
 }
 
-test("the computed size of an event is exact for the event's original audit level and for all lower levels", () => {
-  fc.assert(
+test("the computed size of an event is exact for the event's original audit level and for all lower levels", async () => {
+  await fc.assert(
     fc.property(
       recorded,
       fc.constantFrom('Metadata', 'Request', 'RequestResponse'),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { AuditPolicy } from '../../../../../src/policy/types.ts';
 import { totalBytes } from '../../../../../src/logs/simulate/evaluate/reliability.ts';
 import type { Activity, PolicyResult } from '../../../../../src/logs/simulate/model/result.ts';
@@ -28,7 +28,7 @@ const update = (uri: string, fields: Json = {}) => ({ verb: 'update', requestURI
 const LEASE = '/apis/coordination.k8s.io/v1/namespaces/a/leases/b';
 
 /** Returns the suggestions that the command would print, after verifying them against the same log. */
-function suggest(log: readonly Json[], policy: AuditPolicy = CATCH_ALL) {
+function suggest(log: readonly Json[], policy = CATCH_ALL) {
   const [result] = simulate(log, { policies: [policy] }).policies;
   const suggestions = suggestRules(policy, result!);
   const [trial] = simulate(log, { policies: [buildTrialPolicy(policy, suggestions)] }).policies;
@@ -111,7 +111,7 @@ test('simulate still suggests a rule to drop requests if only a few of them were
 });
 
 /** Returns the reason why each large activity is not dropped. */
-function listRetained(log: readonly Json[], policy: AuditPolicy = CATCH_ALL): string[] {
+function listRetained(log: readonly Json[], policy = CATCH_ALL): string[] {
   const [result] = simulate(log, { policies: [policy] }).policies;
   return listRetainedActivities(result!, suggestRules(policy, result!)).map(({ reason }) => reason);
 }
@@ -245,9 +245,9 @@ const noise = fc.record({
 });
 const name = ({ who, verb, resource }: Activity) => `${who} ${verb} ${resource}`;
 
-test('the suggested rules save exactly the reported number of bytes and do not drop any other requests', () => {
+test('the suggested rules save exactly the reported number of bytes and do not drop any other requests', async () => {
   let found = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(noise, { minLength: 3, maxLength: 12 }),
       fc.constantFrom(...POLICIES),
