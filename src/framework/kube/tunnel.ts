@@ -5,7 +5,7 @@ import { TLSSocket } from 'node:tls';
 /**
  * Lets the requests of a proxy agent use a new tunnel whose server has already answered the TLS handshake.
  *
- * Node.js 24.24 fails a request with "socket hang up" if its connected socket has unread data, which might be a stray response. A tunnel
+ * Node.js fails a request with "socket hang up" if its connected socket has unread data, which might be a stray response. A tunnel
  * is connected before its handshake, so that check also hits the server's hello. This skips the check until the handshake ends, since no
  * response can arrive earlier. Waiting for the handshake instead would leave the same race with session tickets.
  */
