@@ -24,7 +24,7 @@ const policy = join(dir, 'policy.yaml');
 writeFileSync(policy, execFileSync(process.execPath, [PROGRAM, 'generate', 'baseline']));
 const nodes: Node[] = [];
 for (const node of ['node-1', 'node-2', 'node-3'])
-  nodes.push(await startNode({ cluster: 'edge-1', node, root: join(dir, node) }, policy));
+  nodes.push(await startNode({ cluster: 'fleet/edge-1', node, root: join(dir, node) }, policy));
 const stores = [await Store.prepare('VictoriaLogs', dir), await Store.prepare('Loki', dir)];
 const reader = await Reader.start(nodes[0]!.server.kubeconfig);
 const scenario = new Scenario(reader, stores, nodes);

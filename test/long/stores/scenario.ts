@@ -81,7 +81,7 @@ export class Scenario {
       });
       const events = await store.export();
       assert.equal(events.filter(({ line }) => line.includes('secrets/page-')).length, 1100);
-      assert.deepEqual(new Set(events.map(({ cluster }) => cluster)), new Set(['edge-1']));
+      assert.deepEqual(new Set(events.map(({ cluster }) => cluster)), new Set(['fleet/edge-1']));
     });
   }
 
