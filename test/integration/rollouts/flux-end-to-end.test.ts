@@ -422,7 +422,11 @@ describe('a HelmRelease that another Helm release manages', () => {
         expect(await readRollout('strict')).toMatchObject({ settled: true }),
       );
       await s.settledWrites();
-      expect(s.operator.writes.slice(writes).filter(({ resource }) => resource.kind !== 'Event')).toEqual([]);
+      const kinds = s.operator.writes.slice(writes).map(({ resource }) => resource.kind);
+      // With Flux 2.7, the history learns only now that the update has ended.
+      expect(kinds.filter((kind) => kind !== 'Event')).toEqual(
+        usesOldestTools() ? ['ControllerRevision'] : [],
+      );
       await waitForRejection();
     } finally {
       await strict.close();
