@@ -41,7 +41,7 @@ export interface BuildOptions {
  * `setup-envtest`, the official archive or, if allowed, conda-forge. Otherwise Go compiles them. Any patch release of the
  * default version is accepted unless `version` is set. If KUBEBUILDER_ASSETS holds another version than that, it is skipped.
  *
- * Rejects with GoMissingError when they must be compiled and there is no Go. Rejects with a plain Error that
+ * Rejects with GoMissingError when they must be compiled and Go is missing or too old. Rejects with a plain Error that
  * names the missing file when KUBEBUILDER_ASSETS is incomplete.
  */
 export async function ensureBinaries(options: BuildOptions = {}): Promise<Binaries> {
