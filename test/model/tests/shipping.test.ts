@@ -180,6 +180,27 @@ describe('a waiting cluster', () => {
       },
     ));
 
+  test.each([
+    ['does not make later waves wait for its next window', false, 'B'],
+    ['makes later waves wait for its next window once it has shipped', true, 'A'],
+  ])('%s', (_, hasShipped, written) =>
+    play(
+      {
+        staging: { traits, wave: -1 },
+        a: { traits, window: '01:00-02:00' },
+        live: { traits, wave: 1, window: '03:00-04:00' },
+      },
+      async (s) => {
+        for (const name of ['staging', 'live']) s.model.shipping.setUp(s.cluster(name));
+        s.edit('B');
+        await s.pass(150);
+        if (hasShipped) s.model.shipping.setUp(s.cluster('a'));
+        await s.pass(90);
+        expect(['staging', 'a', 'live'].map((name) => s.written(name))).toEqual(['B', 'A', written]);
+      },
+    ),
+  );
+
   test('keeps production waiting if it is the only staging cluster', () =>
     play({ staging: { traits }, live: { traits, wave: 1 } }, async (s) => {
       s.model.shipping.setUp(s.cluster('live'));

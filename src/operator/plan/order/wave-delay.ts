@@ -7,6 +7,7 @@ import {
   hasDelay,
   isQueued,
   WAITS,
+  type Delay,
   type Typo,
   type Wait,
   type WaveBlocker,
@@ -56,7 +57,8 @@ export interface LastPlan {
 
 /**
  * Gives each new wait a deadline, which it keeps until it ends or the revision changes. No deadline runs during the cluster's own update,
- * which makes it look unhealthy. The deadline for consent starts when the condition asks for consent, and outlasts the window.
+ * which makes it look unhealthy. The deadline for consent starts when the condition asks for consent, and outlasts the window. The deadline for
+ * shipping passes as soon as the window opens, because a later wave with another window would otherwise never start.
  */
 export function advanceDeadlines(
   last: LastPlan | undefined,
@@ -74,12 +76,19 @@ export function advanceDeadlines(
     return { ...last, waits: ['rejected', ...waits] };
   const deadlines: Partial<Record<Wait, number>> = {};
   for (const wait of decisive === 'update' || isQueued(decisive) ? [] : waits) {
-    const { delay } = WAITS[wait];
     const running = last?.desired === desired ? last?.deadlines[wait] : undefined;
-    const isAsking = delay === 'consent' && (decisive === delay || running !== undefined);
-    if (delay === 'recovery' || delay === 'typo' || isAsking) deadlines[wait] = running ?? deadlineMs;
+    const deadline = running ?? startDeadline(wait, decisive, deadlineMs);
+    if (deadline !== undefined) deadlines[wait] = deadline;
   }
   return { desired, waits, deadlines };
+}
+
+/** Returns undefined if the wait has no deadline yet. */
+function startDeadline(wait: Wait, decisive: Delay, deadlineMs: number): number | undefined {
+  const { delay } = WAITS[wait];
+  if (wait === 'shipping') return decisive === delay ? 0 : undefined;
+  const isAsking = delay === 'consent' && decisive === delay;
+  return delay === 'recovery' || delay === 'typo' || isAsking ? deadlineMs : undefined;
 }
 
 /** Returns the delay of a cluster whose change waits. Later waves wait too, so that the canary comes from the earliest wave. */
