@@ -717,4 +717,13 @@ export const REGRESSIONS: Readonly<Record<string, EventList>> = {
     ],
     minutes: 40320,
   },
+  'a revision that KCM delivers to a moved cluster is no proof for other clusters': {
+    fleet: { c2: {}, c3: { hasKcm: true, wave: 2 }, c4: { wave: 1 } },
+    events: [
+      [6, 'both policies get the same edit', 'c3', 1, 0, 1],
+      [13, 'pause the canary in Cluster API', 'c3', 2],
+      [38, 'clusterctl moves a namespace', 'c2', 30, 1],
+    ],
+    minutes: 47,
+  },
 };

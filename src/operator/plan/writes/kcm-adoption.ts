@@ -32,6 +32,7 @@ export function planAdoption(cluster: Assessment): Decision | undefined {
         owner,
         ...(cluster.report?.seen && { seen: cluster.report.seen }),
         policy: deployment.assignment?.name ?? '',
+        unassigned: hash,
         ...(history[0]?.hash === hash
           ? continueHistory(cluster, history)
           : extendHistory(cluster, history, hash)),
