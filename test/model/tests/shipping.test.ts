@@ -201,6 +201,27 @@ describe('a waiting cluster', () => {
     ),
   );
 
+  test.each([
+    ['releases later waves even if its window is shorter than the roll deadline', 'B', 'B'],
+    ['makes later waves wait for its window again after another edit', 'C', 'A'],
+  ])('%s', (_, revision, written) =>
+    play(
+      {
+        staging: { traits, wave: -1 },
+        a: { traits, window: '01:00-01:05' },
+        live: { traits, wave: 1, window: '01:10-01:25' },
+      },
+      async (s) => {
+        for (const name of ['staging', 'live']) s.model.shipping.setUp(s.cluster(name));
+        s.edit('B');
+        await s.pass(66 - s.model.now);
+        s.edit(revision);
+        await s.pass(30);
+        expect(['staging', 'a', 'live'].map((name) => s.written(name))).toEqual([revision, 'A', written]);
+      },
+    ),
+  );
+
   test('keeps production waiting if it is the only staging cluster', () =>
     play({ staging: { traits }, live: { traits, wave: 1 } }, async (s) => {
       s.model.shipping.setUp(s.cluster('live'));
