@@ -1,3 +1,4 @@
+import { DEFAULT_TRAITS } from '../cluster.ts';
 import { Scenario } from '../scenario.ts';
 
 const kcm = { traits: { hasKcm: true }, wave: 1, namespace: 'other' };
@@ -50,5 +51,34 @@ test('a moved cluster passes on the proof of the next revision that the operator
     await s.passUntil(() => s.hasArrived('kcm'));
     s.model.remove(s.cluster('staging'));
     s.model.editDeployment('live', { isPaused: false });
-    await s.passUntil(() => s.hasArrived('live'), 30);
+    await s.pass(30);
+    expect(s.written('live')).toBe('C');
   }));
+
+describe('while staging has not passed an edit that KCM has created a cluster with', () => {
+  const create = (s: Scenario, name: string, wave: number, hasKcm: boolean) =>
+    s.model.create(
+      name,
+      { ...DEFAULT_TRAITS, hasKcm },
+      { policy: 'p', wave, isPaused: false, changeNow: '' },
+      'ns',
+    );
+
+  test.each([
+    ['is still desired', 'B'],
+    ['has been withdrawn', 'C'],
+  ])('another new cluster starts with the tested revision if that edit %s', (_, revision) =>
+    Scenario.play({ staging: { wave: -1 }, kcm, live: { wave: 1 } }, async (s) => {
+      s.model.editDeployment('staging', { isPaused: true });
+      s.edit('B');
+      await s.pass(5);
+      create(s, 'early', 2, true);
+      await s.passUntil(() => s.hasArrived('early'));
+      s.edit(revision);
+      await s.pass(5);
+      create(s, 'new', 1, false);
+      await s.pass(10);
+      expect(['early', 'live', 'new'].map((name) => s.written(name))).toEqual(['B', 'A', 'A']);
+    }),
+  );
+});
