@@ -416,17 +416,20 @@ describe('a HelmRelease that another Helm release manages', () => {
         expect(await readRollout('strict')).toMatchObject({ settled: !usesOldestTools() });
       });
       // Later upgrades succeed, and the operator does not write the values again.
-      const writes = s.operator.writes.length;
-      await change('strict', { values: { note: 'two' } });
-      await eventuallyRolled(async () =>
-        expect(await readRollout('strict')).toMatchObject({ settled: true }),
-      );
-      await s.settledWrites();
-      const kinds = s.operator.writes.slice(writes).map(({ resource }) => resource.kind);
-      // With Flux 2.7, the history learns only now that the update has ended.
-      expect(kinds.filter((kind) => kind !== 'Event')).toEqual(
-        usesOldestTools() ? ['ControllerRevision'] : [],
-      );
+      const listWritesOfUpgrade = async (note: string) => {
+        const writes = s.operator.writes.length;
+        await change('strict', { values: { note } });
+        await eventuallyRolled(async () =>
+          expect(await readRollout('strict')).toMatchObject({ settled: true }),
+        );
+        await s.settledWrites();
+        const kinds = s.operator.writes.slice(writes).map(({ resource }) => resource.kind);
+        return kinds.filter((kind) => kind !== 'Event');
+      };
+      // With Flux 2.7, the history may learn only now that the update has ended.
+      const allowed = usesOldestTools() ? [[], ['ControllerRevision']] : [[]];
+      expect(allowed).toContainEqual(await listWritesOfUpgrade('two'));
+      expect(await listWritesOfUpgrade('three')).toEqual([]);
       await waitForRejection();
     } finally {
       await strict.close();
