@@ -4,12 +4,12 @@ import { getPropagation } from '../objects/audit-policy.ts';
 import { NO_POLICY } from '../objects/changes.ts';
 import type { Observed, PlanSettings } from '../types.ts';
 import type { FleetMember } from './member.ts';
-import { findCanaryWaveInFleet } from './proof-wait.ts';
+import { findCanaryWaveInFleet, findNeededProof } from './proof-wait.ts';
 import type { FleetIndex } from './summary.ts';
 
 /**
- * Returns the revision that a cluster's neighbours run while they wait for the same desired revision, unless that revision has reached the
- * cluster's wave. Only its own namespace counts, or a tenant could choose the rules of another tenant's cluster.
+ * Returns the revision that a cluster's neighbours run while they wait for the same desired revision, unless that revision has proof and has
+ * reached the cluster's wave. Only its own namespace counts, or a tenant could choose the rules of another tenant's cluster.
  */
 export function findTestedRevision(
   observed: Observed,
@@ -24,42 +24,56 @@ export function findTestedRevision(
     target,
   } = observed;
   if (target === undefined || target.policyRef !== undefined) return undefined;
-  const { halt, highestRunningWave, listBehind, lowestWave } = fleet.summary(namespace, desired);
-  const neighbours = listBehind(namespace).sort((a, b) => b.wave - a.wave || a.key.localeCompare(b.key));
-  const isUnproven = (hash: string) => isProofMissing(hash, wave, neighbours[0], fleet);
-  const isHeld = policy !== undefined && getPropagation(policy) === 'Hold';
-  const isStopped = halt !== undefined || isHeld || isUnproven(desired);
-  if (!isStopped && Math.min(highestRunningWave, lowestWave) >= wave) return undefined;
+  const { followers, halt, highestRunningWave, listBehind, lowestWave } = fleet.summary(namespace, desired);
   // A rebuilt cluster continues with the revision that it had.
   if (halt === undefined && predecessor?.sha256?.startsWith(desired)) return undefined;
-  // A neighbour that returns to the desired revision runs a withdrawn revision. A neighbour that the rollout has passed may run a very old one.
-  const isCurrent = ({ finished, wave }: FleetMember) =>
-    !finished.has(desired) && (isStopped || wave > highestRunningWave || wave >= lowestWave);
-  const usable = neighbours.filter(
-    (member) => isCurrent(member) && canRunRevision(observed, member, settings),
-  );
-  const hashes = [...new Set(usable.map(({ latestHash }) => latestHash))].filter(
-    (hash) => fleet.summary(namespace, hash).halt === undefined,
-  );
-  return hashes.find((hash) => !isUnproven(hash)) ?? hashes[0];
+  const propagation = policy && getPropagation(policy);
+  const isStopped = halt !== undefined || propagation === 'Hold';
+  const isOnItsWay = Math.min(highestRunningWave, lowestWave) < wave;
+  const findAwaited = (neighbour: FleetMember, hash: string) =>
+    propagation === 'Immediate' ? undefined : findAwaitedCanaryWave(hash, wave, neighbour, fleet);
+
+  // A wave can run an untested revision, for example if KCM has created one of its clusters. But without a staging cluster, the proof may
+  // merely be lost, so a paused neighbour, which has no reservation, then does not count.
+  const awaitsProof = (neighbour: FleetMember) => {
+    const awaited = findAwaited(neighbour, desired);
+    if (awaited === undefined) return false;
+    return neighbour.reservation !== undefined || Math.min(...followers.listWaves()) <= awaited;
+  };
+  // A neighbour that the rollout has passed may run a very old revision.
+  const isAhead = (neighbour: FleetMember) =>
+    isOnItsWay && (neighbour.wave > highestRunningWave || neighbour.wave >= lowestWave);
+  // A neighbour that returns to the desired revision runs a withdrawn revision.
+  const isUsable = (neighbour: FleetMember) =>
+    !neighbour.finished.has(desired) &&
+    (isStopped || isAhead(neighbour) || awaitsProof(neighbour)) &&
+    canRunRevision(observed, neighbour, settings) &&
+    fleet.summary(namespace, neighbour.latestHash).halt === undefined;
+
+  const usable = listBehind(namespace)
+    .filter(isUsable)
+    .sort((a, b) => b.wave - a.wave || a.key.localeCompare(b.key));
+  // A revision without proof is better only than a desired revision that is stopped, or has no proof either.
+  const source =
+    usable.find((neighbour) => findAwaited(neighbour, neighbour.latestHash) === undefined) ??
+    usable.find((neighbour) => isStopped || findAwaited(neighbour, desired) !== undefined);
+  return source?.latestHash;
 }
 
 /**
- * Reports whether a revision has yet to pass the canary wave before it may reach `wave`. A later cluster can run it nevertheless, for example
- * if KCM has created that cluster. A new cluster has no canary wave yet, so it takes its neighbour's.
+ * Returns the canary wave that a revision has yet to pass before it may reach `wave`. A new cluster has no canary wave yet, and may have no
+ * control-plane kind, so it takes its neighbour's.
  */
-function isProofMissing(
+function findAwaitedCanaryWave(
   hash: string,
   wave: number,
-  neighbour: FleetMember | undefined,
+  neighbour: FleetMember,
   fleet: FleetIndex,
-): boolean {
-  if (neighbour === undefined) return false;
-  const canaryWave = findCanaryWaveInFleet(neighbour, fleet)?.wave ?? Infinity;
-  return (
-    wave > canaryWave &&
-    fleet.summary(neighbour.namespace, hash).getProofState(undefined, canaryWave) !== 'passed'
-  );
+): number | undefined {
+  const canaryWave = findCanaryWaveInFleet(neighbour, fleet);
+  const newcomer = { desired: hash, finished: new Map(), kind: neighbour.kind, wave };
+  const state = findNeededProof(newcomer, canaryWave, fleet.summary(neighbour.namespace, hash)) ?? 'passed';
+  return state === 'passed' ? undefined : canaryWave?.wave;
 }
 
 /** Reports whether a cluster's delivery path and Kubernetes version accept its neighbour's latest revision. */
