@@ -134,3 +134,43 @@ describe("if the proof of its neighbour's revision is lost, a new cluster", () =
     }),
   );
 });
+
+describe('after a revert to a revision without proof, a new cluster does not get the withdrawn edit from', () => {
+  const traits = { hasDependency: true };
+  const play = (history: (s: Scenario) => Promise<void>) =>
+    Scenario.play({ staging: { wave: -1, namespace: 'other' } }, async (s) => {
+      s.model.edit('p', { soak: '1d' });
+      s.edit('B');
+      await s.pass(15);
+      expect(await start(s, 'live', { traits, namespace: 'other' })).toBe('B');
+      s.edit('C');
+      await s.pass(15);
+      await history(s);
+      await s.pass(5);
+      expect(await start(s, 'new', { traits })).toBe('B');
+    });
+
+  test('a staging cluster that was created with that edit', () =>
+    play(async (s) => {
+      expect(await start(s, 'second', { traits, wave: -1 })).toBe('C');
+      s.edit('B');
+    }));
+
+  test('a production cluster that was created with that edit', () =>
+    play(async (s) => {
+      expect(await start(s, 'early', { traits })).toBe('C');
+      retire(s, 'staging');
+      s.edit('B');
+    }));
+});
+
+test('a new cluster ignores a paused neighbour whose control-plane kind has no staging cluster any more', () => {
+  const traits = { kind: 'k0s' } as const;
+  const k0s = { retired: { wave: -1, traits }, paused: { wave: 1, traits } };
+  return Scenario.play({ ...k0s, staging: { wave: -1 }, live: { wave: 1 } }, async (s) => {
+    pause(s, 'paused');
+    retire(s, 'retired');
+    await rollOut(s, 'B');
+    expect(await start(s, 'new', { traits: { hasDependency: true } })).toBe('B');
+  });
+});

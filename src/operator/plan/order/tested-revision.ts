@@ -38,7 +38,7 @@ export function findTestedRevision(
   const awaitsProof = (neighbour: FleetMember) => {
     const awaited = findAwaited(neighbour, desired);
     if (awaited === undefined) return false;
-    return neighbour.reservation !== undefined || Math.min(...followers.listWaves()) <= awaited;
+    return neighbour.reservation !== undefined || Math.min(...followers.listWaves(neighbour.kind)) <= awaited;
   };
   // A neighbour that the rollout has passed may run a very old revision.
   const isAhead = (neighbour: FleetMember) =>
@@ -53,11 +53,11 @@ export function findTestedRevision(
   const usable = listBehind(namespace)
     .filter(isUsable)
     .sort((a, b) => b.wave - a.wave || a.key.localeCompare(b.key));
-  // A revision without proof is better only than a desired revision that is stopped, or has no proof either.
-  const source =
-    usable.find((neighbour) => findAwaited(neighbour, neighbour.latestHash) === undefined) ??
-    usable.find((neighbour) => isStopped || findAwaited(neighbour, desired) !== undefined);
-  return source?.latestHash;
+  const isProven = (neighbour: FleetMember) => findAwaited(neighbour, neighbour.latestHash) === undefined;
+  // A revision without proof may be a withdrawn edit. So it replaces only a stopped revision, or an unproven one that production still awaits.
+  const isLastResort = (neighbour: FleetMember) =>
+    isStopped || (isAhead(neighbour) && neighbour.wave > (findAwaited(neighbour, desired) ?? Infinity));
+  return (usable.find(isProven) ?? usable.find(isLastResort))?.latestHash;
 }
 
 /**
