@@ -96,8 +96,9 @@ export async function installOperator(m: Management, values: object): Promise<vo
       conditions: [condition],
     }),
   );
-  await operator.waitForStatus('operationState.phase', /Succeeded/);
+  // The installation can take several syncs. Until the last one has ended, Argo CD may reset the port that ChartNode has set.
   await operator.waitForStatus('sync.status', /Synced/);
+  await operator.waitForStatus('operationState.phase', /Succeeded/);
   await operator.waitForStatus('health.status', /Healthy/);
 }
 
