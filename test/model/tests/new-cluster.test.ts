@@ -22,7 +22,7 @@ async function rollOut(s: Scenario, ...revisions: string[]) {
 const pause = (s: Scenario, name: string) => s.model.editDeployment(name, { isPaused: true });
 const retire = (s: Scenario, name: string) => s.model.remove(s.cluster(name));
 
-describe.each([{ hasDependency: true }, { hasClass: true }, { injection: 'no HelmRelease' }])(
+describe.each([{ hasDependency: true }, { hasClass: true }, { injection: 'no HelmRelease' }] as const)(
   'a new cluster with %j',
   (traits) => {
     const fleet = { staging: { wave: -1, traits }, live: { wave: 1, traits } };
@@ -85,15 +85,17 @@ describe.each([{ hasDependency: true }, { hasClass: true }, { injection: 'no Hel
     test.each([
       ['Immediate', 'B'],
       ['', 'A'],
-    ])('with the propagation %j and a paused staging cluster, starts with %s', (propagation, revision) =>
-      Scenario.play({ ...fleet, waiting: fleet.live }, async (s) => {
-        pause(s, 'staging');
-        s.model.editDeployment('waiting', { window: CLOSED });
-        s.model.edit('p', { propagation, soak: '1d' });
-        s.edit('B');
-        await s.pass(60);
-        expect(await start(s, 'new', { traits })).toBe(revision);
-      }),
+    ] as const)(
+      'with the propagation %j and a paused staging cluster, starts with %s',
+      (propagation, revision) =>
+        Scenario.play({ ...fleet, waiting: fleet.live }, async (s) => {
+          pause(s, 'staging');
+          s.model.editDeployment('waiting', { window: CLOSED });
+          s.model.edit('p', { propagation, soak: '1d' });
+          s.edit('B');
+          await s.pass(60);
+          expect(await start(s, 'new', { traits })).toBe(revision);
+        }),
     );
   },
 );
@@ -121,7 +123,7 @@ describe("if the proof of its neighbour's revision is lost, a new cluster", () =
     ['starts with that revision while the edit is untested', false, '', 'A'],
     ['starts with the edit once that has passed', true, '', 'C'],
     ['starts with that revision if the edit has passed, but is on hold', true, 'Hold', 'A'],
-  ])('%s', (_, isTested, propagation, revision) =>
+  ] as const)('%s', (_, isTested, propagation, revision) =>
     Scenario.play({ staging: { wave: -1, namespace: 'other' }, live: { wave: 1 } }, async (s) => {
       await rollOut(s, 'B', 'A');
       retire(s, 'staging');
