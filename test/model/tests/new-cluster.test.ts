@@ -120,14 +120,16 @@ test.each([
 
 describe("if the proof of its neighbour's revision is lost, a new cluster", () => {
   test.each([
-    ['starts with that revision while the edit is untested', false, '', 'A'],
-    ['starts with the edit once that has passed', true, '', 'C'],
-    ['starts with that revision if the edit has passed, but is on hold', true, 'Hold', 'A'],
-  ] as const)('%s', (_, isTested, propagation, revision) =>
+    ['starts with that revision while the edit is untested', false, '', '', 'A'],
+    ["starts with that revision during the edit's soak time", true, '2h', '', 'A'],
+    ['starts with the edit once that has passed', true, '', '', 'C'],
+    ['starts with that revision if the edit has passed, but is on hold', true, '', 'Hold', 'A'],
+  ] as const)('%s', (_, isTested, soak, propagation, revision) =>
     Scenario.play({ staging: { wave: -1, namespace: 'other' }, live: { wave: 1 } }, async (s) => {
       await rollOut(s, 'B', 'A');
       retire(s, 'staging');
       s.model.editDeployment('live', { window: CLOSED });
+      s.model.edit('p', { soak });
       s.edit('C');
       if (isTested) s.add('successor', { wave: -1, namespace: 'other' });
       await s.pass(60);
