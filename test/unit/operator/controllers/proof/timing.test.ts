@@ -1,4 +1,6 @@
 // Proof is neither early nor late, and a new production cluster neither skips it nor gives it.
+import { CONFIG_MAPS } from '../../../../../src/api/kinds.ts';
+import { ANNOTATION_SOAK_TIME } from '../../../../../src/api/names.ts';
 import { Site, STAGING, type Step } from './site.ts';
 import { declare, editCopy, hold, INJECTED, inOrder, pause, remove } from './stories.ts';
 
@@ -43,6 +45,18 @@ test('a soak time that a user has shortened during the test stays completed', as
       inOrder((s) => s.annotateCopy('stage', 'soak', '5m'), 2, editCopy('stage', 'third')),
     ),
   ).toBe(true));
+
+test.each([
+  ['the tested revision', (s: Site) => s.hash, true],
+  ['another revision', (s: Site) => '0'.repeat(s.hash.length), false],
+])('a stored soak time counts only for its own revision: %s', async (_, getHash, isProof) => {
+  const storeOneMinuteAndMoveOn: Step = (s) => {
+    const annotations = { [ANNOTATION_SOAK_TIME]: `${getHash(s)}/60` };
+    s.editCopy('stage', 'third');
+    s.patch(CONFIG_MAPS, 'stage', 'staging-audit-policy', { metadata: { annotations } });
+  };
+  expect(await isPromoted(30, storeOneMinuteAndMoveOn)).toBe(isProof);
+});
 
 test('an outage that began just before the end of the soak time is no proof, even if staging moves on', () =>
   Site.start({ soak: '30m' }, async (s) => {
