@@ -2,8 +2,8 @@ apiVersion: v2
 name: audit-policy-operator
 description: Controls the audit policies of a fleet of Kubernetes clusters, on the k0rdent model
 type: application
-version: 0.14.0
-appVersion: 0.14.0
+version: 0.15.0
+appVersion: 0.15.0
 # "-0" also accepts versions with a suffix, such as v1.33.4-eks-1. ValidatingAdmissionPolicy is stable since 1.30.
 kubeVersion: '>=1.30.0-0'
 keywords: [audit, audit-policy, compliance, fleet, k0rdent, operator, security]
@@ -16,7 +16,7 @@ annotations:
   artifacthub.io/containsSecurityUpdates: 'false'
   artifacthub.io/images: |
     - name: audit-policy-operator
-      image: audit-policy-operator:0.14.0
+      image: audit-policy-operator:0.15.0
   artifacthub.io/crds: |
     - kind: ClusterAuditPolicy
       version: v1beta1

@@ -14,4 +14,4 @@ resources:
   - ../webhook
 images:
   - name: audit-policy-operator
-    newTag: 0.14.0
+    newTag: 0.15.0

@@ -2,4 +2,4 @@ apiVersion: v2
 name: clusterclass
 description: A cluster from a ClusterClass that reads its audit policy from the operator
 type: application
-version: 0.14.0
+version: 0.15.0

@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { historyName } from '../../../src/api/names.ts';
+import { ANNOTATION_HISTORY, historyName } from '../../../src/api/names.ts';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { apiFromKubeconfig } from '../../support/api.ts';
+import { controllerRevisions } from '../../support/kinds.ts';
 import { POLL_MS, unpackQuickRelease } from '../../support/operator-process.ts';
 import {
   DELIVERY_PATHS,
@@ -28,9 +29,23 @@ async function readDelivered(): Promise<unknown> {
     .map(({ data, kind, metadata, spec }) => [kind, metadata.name, metadata.generation, spec, data]);
 }
 
-/** Starts the current operator. It must keep the halt, change no control plane, and deliver a revert. */
+/** Returns the text of each cluster's history. */
+async function readHistories(): Promise<Map<string, string>> {
+  const revisions = await fleet.api.list(controllerRevisions(FLEET));
+  return new Map(
+    revisions
+      .filter(({ metadata }) => metadata.name.startsWith(historyName('')))
+      .map(({ metadata }) => [metadata.name, metadata.annotations?.[ANNOTATION_HISTORY] ?? '']),
+  );
+}
+
+/** Starts the current operator. It must keep the halt and the histories, change no control plane, and deliver a revert. */
 async function expectHaltKept(): Promise<void> {
-  const [delivered, halts] = [await readDelivered(), await fleet.listHalts()];
+  const [delivered, halts, histories] = [
+    await readDelivered(),
+    await fleet.listHalts(),
+    await readHistories(),
+  ];
   const s = Scenario.adopt(await apiFromKubeconfig(fleet.server.kubeconfig), FLEET, {
     kubeconfig: fleet.kubeconfig,
     settings: { pollIntervalMs: POLL_MS, injection: fleet.path === 'injection' },
@@ -49,6 +64,11 @@ async function expectHaltKept(): Promise<void> {
     await fleet.requestRevision(METADATA);
     await fleet.waitForHash('canary', METADATA);
     await fleet.waitForReason('next', 'Succeeded');
+    await s.settledWrites();
+    // The revert has extended the canary's history, for which the operator had to parse and format every line.
+    const extended = await readHistories();
+    expect(extended).not.toEqual(histories);
+    for (const [name, text] of histories) expect(extended.get(name)?.slice(-text.length)).toBe(text);
   } finally {
     await s.stop();
   }

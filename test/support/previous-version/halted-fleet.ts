@@ -5,7 +5,7 @@ import { startControlPlane, type ControlPlane } from '../../control-plane/start.
 import { apiFromKubeconfig, type Api } from '../api.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../control-planes.ts';
 import { eventually } from '../eventually.ts';
-import { deploymentManifest, fleet, METADATA_RULES, REQUEST_RULES } from '../fleet.ts';
+import { deploymentManifest, DISPOSABLE_LOG, fleet, METADATA_RULES, REQUEST_RULES } from '../fleet.ts';
 import { createFluxStandIn } from '../flux-stand-in.ts';
 import {
   INJECTED,
@@ -147,7 +147,7 @@ export class HaltedFleet {
       const deployment =
         this.path === 'kcm'
           ? deploymentManifest(name, {}, { ...waves, 'auditpolicy.dev/policy': policy })
-          : deploymentManifest(name, { auditPolicy: policy }, waves);
+          : deploymentManifest(name, { auditPolicy: policy }, { ...waves, ...DISPOSABLE_LOG });
       await this.api.create(clusterDeployments(FLEET), deployment);
       await this.waitForHash(name, GOOD);
       await this.#render(name, GOOD);
