@@ -7,7 +7,7 @@ export const REPO_ROOT = resolve(import.meta.dirname, '..', '..');
 export const GO_DIR = join(import.meta.dirname, 'go');
 
 /** The default Kubernetes version. Its module files are checked in. */
-export const DEFAULT_VERSION = 'v1.36.3';
+export const DEFAULT_VERSION = 'v1.38.0';
 
 /**
  * Returns the folder for files that are built or downloaded once: `$XDG_CACHE_HOME/audit-policy-operator`, or the same

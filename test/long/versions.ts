@@ -12,7 +12,7 @@ import { runNode } from './child.ts';
 const USUAL_MINOR = DEFAULT_VERSION.replace(/^v|\d+$/g, '');
 const OLDEST = '1.30.14';
 const VERSIONS = [OLDEST, ...RELEASES.filter((release) => !release.startsWith(USUAL_MINOR))];
-const TESTS = ['delivery/delivery', 'rollouts/edit-during-rollout', 'delivery/repair'];
+const TESTS = ['delivery/delivery', 'rollouts/edit-during-rollout', 'delivery/repair', 'cli/yaml-apply'];
 const HELM_TESTS = ['charts/install', 'rollouts/flux-end-to-end', 'cli/flux-dependency'];
 /** Flux 2.7 waits for no custom resource, so it never gives up on a control plane. */
 const WITHOUT_HELM_WAIT = '--testNamePattern=^(?!if Flux gives up during a rollout)';
@@ -29,7 +29,7 @@ async function run(version: string): Promise<boolean> {
     AUDIT_POLICY_TEST_OLDEST: isOldest ? '1' : '',
   };
   console.log(`-- kube-apiserver ${version}${isOldest ? ', with the oldest Helm and Flux' : ''}`);
-  const jest = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js'];
+  const jest = ['node_modules/jest/bin/jest.js'];
   if (isOldest) jest.push(WITHOUT_HELM_WAIT);
   const tests = [
     ...TESTS,

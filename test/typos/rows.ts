@@ -52,7 +52,7 @@ const UNKNOWN_FIELD: TypoRow['caught'] = {
 };
 
 /** A mistake that every typed schema rejects. */
-const WRONG_TYPE: TypoRow['caught'] = {
+const REJECTED_BY_SCHEMAS: TypoRow['caught'] = {
   'ours, webhook up': forBothWriters('webhook'),
   'ours, webhook down': forBothWriters('operator'),
   'ours, strict, webhook off': forBothWriters('API server'),
@@ -63,7 +63,7 @@ const WRONG_TYPE: TypoRow['caught'] = {
 
 /** A mistake that only our strict schema rejects. */
 const INVALID_VALUE: TypoRow['caught'] = {
-  ...WRONG_TYPE,
+  ...REJECTED_BY_SCHEMAS,
   "KCM's, webhook up": forBothWriters('webhook'),
   "KCM's, webhook down": forBothWriters('nobody asked'),
   "KCM's, webhook off": forBothWriters('operator'),
@@ -116,7 +116,7 @@ export const TYPOS: readonly TypoRow[] = [
     what: '`Rules:` for `rules:`',
     spec: '{"policy":{"Rules":[{"level":"None"}]}}',
     names: /policy(: unknown field "Rules"|\.rules: Required value)|unknown field "spec\.policy\.Rules"/,
-    caught: WRONG_TYPE,
+    caught: REJECTED_BY_SCHEMAS,
   },
   {
     id: 'misspelt-level',
@@ -130,21 +130,22 @@ export const TYPOS: readonly TypoRow[] = [
     what: 'a rule without `level`',
     spec: '{"policy":{"rules":[{"users":["a"]}]}}',
     names: /rules\[0\]\.level|rule 1, level/,
-    caught: WRONG_TYPE,
+    caught: REJECTED_BY_SCHEMAS,
   },
   {
     id: 'text-for-list',
     what: '`users: admin` for `users: [admin]`',
     spec: '{"policy":{"rules":[{"level":"None","users":"admin"}]}}',
     names: /rules\[0\]\.users|rule 1, users/,
-    caught: WRONG_TYPE,
+    caught: REJECTED_BY_SCHEMAS,
   },
   {
     id: 'no-rules',
     what: '`rules: []`, with which kube-apiserver does not start',
     spec: '{"policy":{"rules":[]}}',
-    names: /with 0 rules|policy\.rules: .*at least 1 items/,
-    caught: INVALID_VALUE,
+    names: /with 0 rules|policy\.rules: .*at least 1 item/,
+    // Since KCM 1.13, its CRD requires one rule.
+    caught: REJECTED_BY_SCHEMAS,
   },
   {
     id: 'misspelt-stage',

@@ -1,5 +1,5 @@
-# Stand-in for the ClusterAuditPolicy CRD of KCM >= 1.10, made from its documented behaviour: no status, no columns,
-# `rules` required, spec immutable, and a typed schema, so that unknown fields are pruned.
+# Stand-in for the ClusterAuditPolicy CRD of KCM 1.13, made from its documented behaviour: no status, no columns,
+# at least one rule, spec immutable, and a typed schema, so that unknown fields are pruned.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -39,6 +39,7 @@ spec:
                     omitStages: { type: array, items: { type: string } }
                     rules:
                       type: array
+                      minItems: 1
                       items:
                         type: object
                         required: [level]

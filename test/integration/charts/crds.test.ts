@@ -196,7 +196,7 @@ describe('webhook.enabled=false', () => {
     expect(dig(dropped, 'spec', 'policy')).toEqual({ rules: [{ level: 'None' }] });
     await expect(dryRun({ Rules: [], ...RULES })).rejects.toThrow(/unknown field "spec\.policy\.Rules"/);
     await expect(dryRun({})).rejects.toThrow(/spec\.policy\.rules: Required value/);
-    await expect(dryRun({ rules: [] })).rejects.toThrow(/rules.* should have at least 1 items/);
+    await expect(dryRun({ rules: [] })).rejects.toThrow(/rules.* have at least 1 item/);
     await expect(dryRun({ rules: [{}] })).rejects.toThrow(/rules\[0\]\.level: Required value/);
     await expect(dryRun({ rules: [{ level: 'metadata' }] })).rejects.toThrow(
       /level: Unsupported value: "metadata"/,

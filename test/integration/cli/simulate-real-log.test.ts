@@ -30,7 +30,7 @@ import {
  * Steps whose last event kube-apiserver cannot write at level Request or above. The event would contain the patch, which is not JSON, so
  * the event is lost ("Error in audit plugin"). A recording with bodies never has this event, and a Metadata recording always does.
  */
-const LOST_WITH_BODIES = ['JSON patch that is no JSON: 400', 'apply as YAML'];
+const LOST_WITH_BODIES = ['JSON patch that is no JSON: 400'];
 
 const NO_OBJECT = {
   namespace: '',

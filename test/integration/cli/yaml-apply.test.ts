@@ -17,16 +17,17 @@ const renderPreset = (name: string): string => {
   return formatPreset(preset, preset.build({ knownApis: KUBERNETES_APIS, groups: [] }), 'generate');
 };
 
+// Kubernetes 1.37 writes the last event of such a request. The long test `versions` runs this file on the older versions.
 test.each([
   [
-    'a policy that omits RequestReceived has no line',
+    'up to Kubernetes 1.36, a policy that omits RequestReceived has no line',
     renderPreset('baseline').replace('rules:\n', OMITTED_BY_THE_POLICY),
-    ['json ResponseComplete'],
+    ['yaml ResponseComplete', 'json ResponseComplete'],
   ],
   ...['baseline', 'gke'].map((name): [string, string, string[]] => [
     `the preset ${name} has a line`,
     renderPreset(name),
-    ['yaml RequestReceived', 'json RequestReceived', 'json ResponseComplete'],
+    ['yaml RequestReceived', 'yaml ResponseComplete', 'json RequestReceived', 'json ResponseComplete'],
   ]),
 ])('a server-side apply with a YAML body: %s', async (_, policy, expected) => {
   const node = await startNode({
@@ -34,7 +35,8 @@ test.each([
     files: { '/policy.yaml': policy, '/log/empty': '' },
   });
   try {
-    await bindAdministrators(node);
+    const losesEvent = Number(node.controlPlane.version.split('.')[1]) <= 36;
+    await bindAdministrators(node, losesEvent);
     await node.controlPlane.stopApiserver();
     const events = await node.loggedEvents();
     const ofBindings = events.filter((event) => String(dig(event, 'requestURI')).startsWith(BINDINGS));
@@ -43,17 +45,17 @@ test.each([
       const [, name = ''] = /clusterrolebindings\/(\w+)/.exec(String(dig(event, 'requestURI'))) ?? [];
       return `${name} ${String(dig(event, 'stage'))}`;
     });
-    expect(lines).toEqual(expected);
+    expect(lines).toEqual(expected.filter((line) => !losesEvent || line !== 'yaml ResponseComplete'));
   } finally {
     await node.stop();
   }
 });
 
 /**
- * Makes two users administrators, once in YAML and once in JSON. Then waits for the error counter, which is the only reliable trace of the
- * YAML request.
+ * Makes two users administrators, once in YAML and once in JSON. Then waits for the error counter, which is the only reliable trace of a
+ * lost event.
  */
-async function bindAdministrators({ controlPlane }: Node): Promise<void> {
+async function bindAdministrators({ controlPlane }: Node, losesEvent: boolean): Promise<void> {
   const api = await apiFromKubeconfig(controlPlane.kubeconfig);
   const readErrorMetrics = async (): Promise<string[]> => {
     const { text } = await api.raw('GET', '/metrics');
@@ -74,7 +76,9 @@ async function bindAdministrators({ controlPlane }: Node): Promise<void> {
       expect(status).toBe(201);
     }
     await eventually(async () => {
-      expect(await readErrorMetrics()).toEqual(['apiserver_audit_error_total{plugin="log"} 1']);
+      expect(await readErrorMetrics()).toEqual(
+        losesEvent ? ['apiserver_audit_error_total{plugin="log"} 1'] : [],
+      );
     });
   } finally {
     api.close();
