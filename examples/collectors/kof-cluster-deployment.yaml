@@ -1,6 +1,7 @@
 # A patch for a ClusterDeployment whose logs kof collects. The lists replace those of kof, so compare them with the
 # values.yaml of your version of the chart kof-collectors. kof itself adds the cluster and the node.
 # It needs kof's pipeline logs/audit. Checked against the values of kof 1.11, but untested with a running kof.
+# kof's collectors need version 0.164 or later. An older Collector can stop retrying the store until it is restarted.
 spec:
   config:
     clusterAnnotations:

@@ -1,5 +1,6 @@
 # Filters the events that `ship` sends from a whole fleet. Run it beside the filter, and give `ship` its address as --store:
 # otelcol-k8s --config=otel-gateway.yaml --config=filter.yaml
+# It needs version 0.164 or later. An older Collector can stop retrying the store until it is restarted.
 # For Loki, set MAX_EVENT_BYTES=250000, end the store's address in /otlp, and check the tenant.
 extensions:
   bearertokenauth: { filename: /etc/otelcol/tokens } # The tokens that `ship` may send, one on each line. Edits apply without a restart.

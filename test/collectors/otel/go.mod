@@ -3,7 +3,7 @@ module otel
 go 1.27.0
 
 require (
-	github.com/open-telemetry/opentelemetry-collector-contrib/connector/failoverconnector v0.146.0
+	github.com/open-telemetry/opentelemetry-collector-contrib/connector/failoverconnector v0.166.0
 	github.com/open-telemetry/opentelemetry-collector-contrib/exporter/fileexporter v0.166.0
 	github.com/open-telemetry/opentelemetry-collector-contrib/extension/bearertokenauthextension v0.166.0
 	github.com/open-telemetry/opentelemetry-collector-contrib/extension/storage/filestorage v0.166.0
