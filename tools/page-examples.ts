@@ -44,8 +44,7 @@ export function loadPageExamples(): Record<string, string> {
 export function generateExampleLog(): string {
   const numbers = new Map<string, number>();
   const toNumbered = (uuid: string): string => {
-    if (!numbers.has(uuid)) numbers.set(uuid, numbers.size);
-    return `00000000-0000-4000-8000-${String(numbers.get(uuid)).padStart(12, '0')}`;
+    return `00000000-0000-4000-8000-${String(numbers.getOrInsert(uuid, numbers.size)).padStart(12, '0')}`;
   };
   const lines: string[] = [];
   for (const line of generateAuditLog(1)) {

@@ -94,8 +94,7 @@ export class Copier {
 
   async #copyLog(path: string, log: { paths: string[]; list: () => string[] } | undefined): Promise<void> {
     const { folders, logger, node, onCopied, signal, state } = this.#options;
-    const reader = this.#readers.get(path) ?? new LogReader(path);
-    this.#readers.set(path, reader);
+    const reader = this.#readers.getOrInsertComputed(path, () => new LogReader(path));
     const sink: Sink = {
       hasRoom: () => !signal.aborted && state.hasRoom(),
       append: (lines) => {

@@ -1,6 +1,5 @@
 import { readObjects, type ParsedObject } from '../../analysis/embedded/objects.ts';
 import { at, isObject, type JsonObject } from '../../api/json.ts';
-import { getOrCompute } from './memo.ts';
 
 /** kustomize always prints block style, with an indentation of two spaces. */
 const NAMESPACE_LINE = /^(metadata:\n(?: .*\n)*?) {2}(namespace: \S+\n)(?! {3})/m;
@@ -11,7 +10,7 @@ const NAMESPACE_LINE = /^(metadata:\n(?: .*\n)*?) {2}(namespace: \S+\n)(?! {3})/
  */
 export function readBuiltObjects(text: string): ParsedObject[] {
   const known = new Map<string, ParsedObject[]>();
-  const parse = (part: string) => getOrCompute(known, part, () => readObjects(part));
+  const parse = (part: string) => known.getOrInsertComputed(part, () => readObjects(part));
   return text.split(/(?<=\n)---\n/).flatMap((document) => {
     const line = NAMESPACE_LINE.exec(document)?.[2];
     if (line === undefined) return parse(document);

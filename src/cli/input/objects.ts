@@ -12,13 +12,12 @@ import { formatUsageProblem } from '../output/problems.ts';
 import { printableLine } from '../output/terminal.ts';
 import { readBuiltObjects } from './built-objects.ts';
 import type { Input } from './files.ts';
-import { getOrCompute } from './memo.ts';
 
 const objectsByInput = new WeakMap<Input, readonly ParsedObject[]>();
 
 /** Parses an input only once. Several checks read each input, and the output of kustomize can have megabytes. */
 export function readInputObjects(input: Input): readonly ParsedObject[] {
-  return getOrCompute(objectsByInput, input, () =>
+  return objectsByInput.getOrInsertComputed(input, () =>
     (input.isBuilt ? readBuiltObjects : readObjects)(input.text),
   );
 }

@@ -44,9 +44,7 @@ const LINE_CACHE = new WeakMap<Source, readonly string[]>();
 
 /** Splits an input into lines. The result is cached, because a file may contain thousands of policies. */
 export function splitLines(source: Source): readonly string[] {
-  const lines = LINE_CACHE.get(source) ?? source.text.split(LINE_BREAK);
-  LINE_CACHE.set(source, lines);
-  return lines;
+  return LINE_CACHE.getOrInsertComputed(source, ({ text }) => text.split(LINE_BREAK));
 }
 
 /** Returns the text to quote for a 1-based line, or undefined if the line may have a secret. */

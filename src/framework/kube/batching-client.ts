@@ -66,9 +66,7 @@ export class BatchingClient extends KubeClient {
     queries.set(key, query);
     const objects = await listed;
     if (objects !== undefined) return objects.get(key) ?? [];
-    const answer = requests.get(key) ?? request();
-    requests.set(key, answer);
-    return answer;
+    return requests.getOrInsertComputed(key, request);
   }
 
   #joinBatch(resource: Resource, labels: Labels | undefined): Batch {

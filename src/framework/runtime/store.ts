@@ -71,12 +71,7 @@ export class Store<T extends StoreItem> implements ReadonlyStore<T> {
    * does not affect the others. A store must be populated either directly or through these views, never both.
    */
   part(namespace: string): NamespaceView<T> {
-    let part = this.#parts.get(namespace);
-    if (part === undefined) {
-      part = new NamespaceView(this, namespace);
-      this.#parts.set(namespace, part);
-    }
-    return part;
+    return this.#parts.getOrInsertComputed(namespace, () => new NamespaceView(this, namespace));
   }
 
   /** Returns the per-namespace view that `key` belongs to, or the store itself if it is not split by namespace. */
@@ -265,10 +260,7 @@ class Index<T> {
       keys?.delete(key);
       if (keys?.size === 0) this.#keysByValue.delete(value);
     }
-    for (const value of after === undefined ? [] : this.#indexer(after)) {
-      const keys = this.#keysByValue.get(value);
-      if (keys === undefined) this.#keysByValue.set(value, new Set([key]));
-      else keys.add(key);
-    }
+    for (const value of after === undefined ? [] : this.#indexer(after))
+      this.#keysByValue.getOrInsertComputed(value, () => new Set()).add(key);
   }
 }

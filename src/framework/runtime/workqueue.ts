@@ -174,7 +174,7 @@ class ReadyKeys {
   }
 
   add(key: string, now: number): void {
-    if (!this.#keys.has(key)) this.#keys.set(key, now);
+    this.#keys.getOrInsert(key, now);
   }
 
   clear(): void {

@@ -14,8 +14,7 @@ export function createContradictionLister(
       (same) => {
         const accepted = same[0]?.policy?.content.accepted;
         if (accepted === undefined) return [];
-        if (!results.has(accepted)) results.set(accepted, isContradictory(accepted.policy));
-        if (!results.get(accepted)) return [];
+        if (!results.getOrInsertComputed(accepted, ({ policy }) => isContradictory(policy))) return [];
         return same.map(({ deployment: { name, namespace } }) => ({
           problem: 'records-nothing' as const,
           namespace,

@@ -25,7 +25,7 @@ export async function watchControlPlanes(
     if (after === undefined || !SUPPORTED_KINDS.includes(kind)) return;
     const namespace = options.namespaces?.length ? after.namespace : undefined;
     const id = `${kind}/${namespace ?? ''}`;
-    if (!watches.has(id)) watches.set(id, createReflector(cache, options, kind, namespace).run(signal));
+    void watches.getOrInsertComputed(id, () => createReflector(cache, options, kind, namespace).run(signal));
   }, signal);
   if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
   await Promise.all(watches.values());

@@ -28,12 +28,9 @@ export function createJudge(profiles: readonly Profile[], minimums?: Minimums): 
   const verdicts = new Map<string, Verdict>();
   return ({ policy, sha256 }, annotation) => {
     if (minimums?.isUnreadable) return denyWithoutMinimum(minimums);
-    const key = `${sha256} ${annotation}`;
-    const verdict =
-      verdicts.get(key) ??
-      toVerdict(admitRevision({ acceptedGaps: parseGapIds(annotation), minimums, policy, profiles }));
-    verdicts.set(key, verdict);
-    return verdict;
+    return verdicts.getOrInsertComputed(`${sha256} ${annotation}`, () =>
+      toVerdict(admitRevision({ acceptedGaps: parseGapIds(annotation), minimums, policy, profiles })),
+    );
   };
 }
 
@@ -76,9 +73,9 @@ export class BackgroundJudge implements VerdictSource {
     if (minimums?.isUnreadable) return denyWithoutMinimum(minimums);
     if (minimums !== this.#minimums) this.#entries = new WeakMap();
     this.#minimums = minimums;
-    const entries = this.#entries.get(revision) ?? new Map<string, Entry>();
-    const entry = entries.get(annotation) ?? { verdict: { state: 'pending' }, dueMs: -Infinity };
-    this.#entries.set(revision, entries.set(annotation, entry));
+    const entry = this.#entries
+      .getOrInsertComputed(revision, () => new Map())
+      .getOrInsert(annotation, { verdict: { state: 'pending' }, dueMs: -Infinity });
     if (entry.dueMs <= clock.monotonic()) {
       entry.dueMs = Infinity;
       const input = { acceptedGaps: parseGapIds(annotation), minimums, policy: revision.policy, profiles };

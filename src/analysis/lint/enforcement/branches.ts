@@ -101,11 +101,10 @@ export function compileBranches(policy: AuditPolicy): (operation: Operation) => 
     }
     const list = [...found.values()];
     const signature = list.map(({ rule, isHarmful, key }) => `${rule}${String(isHarmful)}${key}`).join();
-    const branches =
-      shared.get(signature) ??
-      new Branches(list.map((branch) => ({ ...branch, pattern: toPattern(branch.conditions) })));
-    shared.set(signature, branches);
-    return branches;
+    return shared.getOrInsertComputed(
+      signature,
+      () => new Branches(list.map((branch) => ({ ...branch, pattern: toPattern(branch.conditions) }))),
+    );
   };
 }
 

@@ -8,7 +8,6 @@ import { findGaps, type GapResult } from '../../../analysis/lint/enforcement/sea
 import { sha256Hex } from '../../../policy/hash.ts';
 import type { AuditPolicy } from '../../../policy/types.ts';
 import { formatRule } from '../../../text/format.ts';
-import { getOrCompute } from '../../input/memo.ts';
 
 const MAX_SHOWN_RULES = 10;
 
@@ -18,7 +17,7 @@ const resultsByEdit = new Map<string, GapResult>();
 /** Finds the gaps that an edit opens. Without `before`, the policy is judged as a whole. */
 export function findNewGaps(before: AuditPolicy | undefined, after: AuditPolicy): GapResult {
   const key = sha256Hex(JSON.stringify([before, after]));
-  return getOrCompute(resultsByEdit, key, () => findGaps(after, { before }));
+  return resultsByEdit.getOrInsertComputed(key, () => findGaps(after, { before }));
 }
 
 /** @param leaks the lines about leaked credentials, which replace the shorter lines about those gaps */

@@ -21,9 +21,8 @@ export async function traceBuild(
     const own = MANIFEST_NAME.test(path) ? undefined : await reader.readFolder(path);
     if (own && route.includes(path)) return;
     const chain = own ? [...parents, ...(await listWithComponents(reader, own))] : parents;
-    const known = paths.get(path) ?? new Set();
+    const known = paths.getOrInsert(path, new Set());
     for (const each of chain) known.add(each);
-    paths.set(path, known);
     for (const entry of ['resources', 'bases', 'components'].flatMap((field) => getList(own?.value, field)))
       await visit(resolve(path, String(entry)), chain, [...route, path]);
   };

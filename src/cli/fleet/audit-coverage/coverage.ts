@@ -157,8 +157,7 @@ function groupReasons(requirements: readonly Requirement[]): Reason[] {
     for (const finding of requirement.findings) {
       const text = describeFinding(finding);
       const verdict = VERDICT_BY_RESULT[finding.result];
-      const reason = reasons.get(text) ?? { verdict, text, clusters: new Set(), violations: [] };
-      reasons.set(text, reason);
+      const reason = reasons.getOrInsert(text, { verdict, text, clusters: new Set(), violations: [] });
       for (const name of finding.clusters) reason.clusters.add(name);
       if (finding.cause === null) continue;
       const { rule, example } = finding.cause;

@@ -157,8 +157,9 @@ class Fleet {
   async #addConfigMap(observed: Observed): Promise<Observed> {
     if (observed.configMap !== undefined || !needsConfigMap(observed)) return observed;
     const { key } = observed.deployment;
-    const lookup = this.#lookups.get(key) ?? lookUpConfigMap(this.#client, observed, NEVER_ABORTED);
-    this.#lookups.set(key, lookup);
+    const lookup = this.#lookups.getOrInsertComputed(key, () =>
+      lookUpConfigMap(this.#client, observed, NEVER_ABORTED),
+    );
     try {
       const configMap = await lookup;
       return configMap === undefined ? observed : { ...observed, configMap };

@@ -50,11 +50,7 @@ export function evaluateRequirements(
   { onPeriod, search = checkMinimum, sinceMs }: Evaluation = {},
 ): RequirementResult[] {
   const results = new Map<AuditPolicy, MinimumResult>();
-  const check = (policy: AuditPolicy) => {
-    const result = results.get(policy) ?? search(minimum, policy);
-    results.set(policy, result);
-    return result;
-  };
+  const check = (policy: AuditPolicy) => results.getOrInsertComputed(policy, () => search(minimum, policy));
   return (minimum.policy.rules ?? []).flatMap(({ level }, index) => {
     if (level === 'None') return [];
     const all = clusters.map((cluster) => {

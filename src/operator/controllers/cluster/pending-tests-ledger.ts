@@ -36,8 +36,7 @@ export class PendingTestsLedger {
 
   set(namespace: string, hash: string, pendingTests: PendingTests | undefined): void {
     if (formatPendingTests(pendingTests) === formatPendingTests(this.find(namespace, hash))) return;
-    const byHash = this.#pendingTests.get(namespace) ?? new Map<string, PendingTests | undefined>();
-    this.#pendingTests.set(namespace, byHash.set(hash, pendingTests));
+    this.#pendingTests.getOrInsert(namespace, new Map()).set(hash, pendingTests);
     this.onChange(namespace, hash);
   }
 

@@ -17,9 +17,8 @@ export class WaitingClusters {
     const id = `${reported} ${this.#findGroup(key)}`;
     if (this.#groupByCluster.get(key)?.id === id) return;
     this.delete(key);
-    const group = this.#groups.get(id) ?? { id, reported, keys: new Set() };
+    const group = this.#groups.getOrInsert(id, { id, reported, keys: new Set() });
     group.keys.add(key);
-    this.#groups.set(id, group);
     this.#groupByCluster.set(key, group);
   }
 

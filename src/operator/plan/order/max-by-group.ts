@@ -3,12 +3,11 @@ export class MaxByGroup<Group> {
   readonly #counts = new Map<Group, Map<number, number>>();
 
   change(group: Group, value: number, delta: 1 | -1): void {
-    const counts = this.#counts.get(group) ?? new Map<number, number>();
+    const counts = this.#counts.getOrInsertComputed(group, () => new Map());
     const count = (counts.get(value) ?? 0) + delta;
     if (count > 0) counts.set(value, count);
     else counts.delete(value);
-    if (counts.size > 0) this.#counts.set(group, counts);
-    else this.#counts.delete(group);
+    if (counts.size === 0) this.#counts.delete(group);
   }
 
   groups(): Group[] {

@@ -105,8 +105,7 @@ export function provideReflectMetadata(): void {
     return undefined;
   };
   const defineMetadata = (key: unknown, value: unknown, target: object): void => {
-    const own = registry.get(target) ?? new Map<unknown, unknown>();
-    registry.set(target, own.set(key, value));
+    registry.getOrInsert(target, new Map()).set(key, value);
   };
   Object.assign(Reflect, { getOwnMetadata, getMetadata, defineMetadata });
 }

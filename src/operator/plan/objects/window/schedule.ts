@@ -40,8 +40,8 @@ function isOpenAt(window: MaintenanceWindow, minute: number): boolean {
 
 /** Returns how far the local clock is past each of the week's openings. */
 function listMinutesSinceOpenings({ days, start, timeZone }: MaintenanceWindow, minute: number): number[] {
-  // The epoch began on a Thursday.
-  const local = minute + getOffset(timeZone, minute) + 3 * MINUTES_PER_DAY;
+  const clock = toLocalTime(timeZone, minute);
+  const local = (clock.dayOfWeek - 1) * MINUTES_PER_DAY + clock.hour * 60 + clock.minute;
   return days.map((day) => (local + WEEK - day * MINUTES_PER_DAY - start) % WEEK);
 }
 
@@ -52,39 +52,25 @@ function findNextChange(window: MaintenanceWindow, now: number): number {
     const steps = listMinutesSinceOpenings(window, minute).map(
       (since) => (since < window.minutes ? window.minutes : WEEK) - since,
     );
-    minute = stopAtClockChange(window.timeZone, minute, minute + Math.min(...steps));
+    const clockChangeMs = toLocalTime(window.timeZone, minute).getTimeZoneTransition(
+      'next',
+    )?.epochMilliseconds;
+    minute = Math.min(minute + Math.min(...steps), Math.ceil((clockChangeMs ?? Infinity) / MINUTE_MS));
     if (isOpenAt(window, minute) !== wasOpen) return minute;
   }
   return Infinity;
 }
 
-function stopAtClockChange(timeZone: string, from: number, to: number): number {
-  const offset = getOffset(timeZone, from);
-  if (to - from === 1 || getOffset(timeZone, to) === offset) return to;
-  const middle = Math.floor((from + to) / 2);
-  return getOffset(timeZone, middle) === offset
-    ? stopAtClockChange(timeZone, middle, to)
-    : stopAtClockChange(timeZone, from, middle);
-}
-
-/** Formats are expensive to create. The number of time zones bounds this cache. */
-const formats = new Map<string, Intl.DateTimeFormat>();
-
-/** Returns how many minutes the local clock is ahead of UTC. Throws for an unknown time zone. */
-function getOffset(timeZone: string, minute: number): number {
-  const key = timeZone.toLowerCase();
-  const format =
-    formats.get(key) ?? new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
-  formats.set(key, format);
-  const [, sign, hours = 0, minutes = 0] =
-    /GMT([+-])(\d\d):(\d\d)/.exec(format.format(minute * MINUTE_MS)) ?? [];
-  return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
+/** Throws for an unknown time zone. */
+function toLocalTime(timeZone: string, minute: number): Temporal.ZonedDateTime {
+  return new Temporal.ZonedDateTime(BigInt(minute * MINUTE_MS) * 1_000_000n, timeZone);
 }
 
 /** Most abbreviations are rejected, because they are ambiguous. For example, ICU reads BST as Bangladesh, and EST has no summer time. */
 export function isTimeZone(name: string): boolean {
   try {
-    return /\/|^(?:UTC|GMT|[CEW]ET)$/i.test(name) && Number.isFinite(getOffset(name, 0));
+    toLocalTime(name, 0);
+    return /\/|^(?:UTC|GMT|[CEW]ET)$/i.test(name);
   } catch {
     return false;
   }
