@@ -9,7 +9,7 @@ import { isKubeError } from '../../../framework/kube/errors.ts';
 import { determineOwnership, isManagedByKcm } from '../../../operator/plan/facts/deployed-state.ts';
 import { assessCluster } from '../../../operator/plan/progress/assess.ts';
 import { describeBlocker } from '../../../operator/plan/reports/cluster/blocker.ts';
-import { describeActions } from '../../fleet/state/cluster-state.ts';
+import { describeActions } from '../../fleet/state/action-text.ts';
 import { isRecordUpdate, type Action, type Observed } from '../../../operator/plan/types.ts';
 import { planCluster } from '../../../operator/plan/cluster.ts';
 import { DEFAULT_SETTINGS } from '../../../operator/plan/defaults.ts';

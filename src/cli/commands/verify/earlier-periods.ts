@@ -10,20 +10,20 @@ export interface Period {
 /**
  * Returns the periods before the latest rollout in which a revision's file name could only have had that revision's content.
  *
- * The history has the time of each rollout's last phase, not of its start. The next rollout therefore began no earlier than the end of
+ * The rollout record has the time of each rollout's last phase, not of its start. The next rollout therefore began no earlier than the end of
  * this one, and no earlier than the creation of its stored revision.
- * @param history a cluster's rollouts, newest first
+ * @param changes a cluster's rollouts, newest first
  * @param revisions the stored revisions of the cluster's namespace
  */
 export function findEarlierPeriods(
   hash: string,
-  history: readonly RolloutEntry[],
+  changes: readonly RolloutEntry[],
   revisions: readonly Pick<StoredRevision, 'sha256' | 'createdMs'>[],
 ): Period[] {
-  return history.flatMap((entry, index) => {
-    const next = history[index - 1];
+  return changes.flatMap((entry, index) => {
+    const next = changes[index - 1];
     if (next === undefined || entry.hash !== hash || !isFinished(entry.phase)) return [];
-    const older = history.slice(index + 1);
+    const older = changes.slice(index + 1);
     const isRepeated = older.some((rollout) => rollout.hash === hash);
     const { createdMs = 0 } = revisions.find(({ sha256 }) => sha256.startsWith(next.hash)) ?? {};
     // A revision that is newer than its rollout was deleted and stored again.

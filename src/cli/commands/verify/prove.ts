@@ -59,7 +59,7 @@ export async function verifyEnforcement(
   const { namespace, name } = cluster;
   const [observed] = await fleet.observe([`${namespace}/${name}`]);
   const accepted = observed && getAcceptedPolicy(observed);
-  const proof: Verification = {
+  const verification: Verification = {
     namespace,
     name,
     result: 'not enforced',
@@ -75,15 +75,16 @@ export async function verifyEnforcement(
     live: null,
     apiServers: [],
   };
-  if (cluster.policy === null) return { ...proof, reason: 'it references no policy. Set spec.auditPolicy.' };
+  if (cluster.policy === null)
+    return { ...verification, reason: 'it references no policy. Set spec.auditPolicy.' };
   if (observed === undefined || accepted === undefined)
-    return { ...proof, reason: `ClusterAuditPolicy "${cluster.policy.name}" is missing or invalid.` };
+    return { ...verification, reason: `ClusterAuditPolicy "${cluster.policy.name}" is missing or invalid.` };
   try {
     const writtenMs = await findWriteTime(client, cluster, accepted.hash);
-    if (Number.isFinite(writtenMs)) proof.writtenAt = new Date(writtenMs).toISOString();
+    if (Number.isFinite(writtenMs)) verification.writtenAt = new Date(writtenMs).toISOString();
     const { connection, kubeconfig } = access ?? (await readKubeconfigSecret(client, observed, env));
-    Object.assign(proof, { kubeconfig, server: formatAddress(connection) });
-    Object.assign(proof, await verifyShipping(observed, connection));
+    Object.assign(verification, { kubeconfig, server: formatAddress(connection) });
+    Object.assign(verification, await verifyShipping(observed, connection));
     const { method, live, apiServers } = await inspectApiServers(
       connection,
       `${FIELD_MANAGER}/${VERSION}`,
@@ -96,9 +97,9 @@ export async function verifyEnforcement(
       ...server,
       ...evaluateApiServer({ ...server, startedMs }, { hash: accepted.hash, writtenMs, earlier }),
     }));
-    return { ...proof, method, live, apiServers: evaluated, ...evaluateCluster(evaluated, live) };
+    return { ...verification, method, live, apiServers: evaluated, ...evaluateCluster(evaluated, live) };
   } catch (error) {
-    return { ...proof, result: 'unknown', reason: describeError(error) };
+    return { ...verification, result: 'unknown', reason: describeError(error) };
   }
 }
 

@@ -117,22 +117,26 @@ export function addVerify(program: Command, io: Io, finish: Finish): void {
               ),
               kubeconfig: file,
             };
-      const proofs = await withSession(options, io, (session) =>
+      const verifications = await withSession(options, io, (session) =>
         verifyClusters(session, names, options, access, io),
       );
-      const view = proofs.some(({ shipping }) => shipping) ? SHIPPING_VIEW : VIEW;
-      if (proofs.length > 0 || output !== undefined) new Printer(view, options, io).printAll(proofs);
-      if (proofs.length > 0 && output === undefined) {
-        const notes = proofs
-          .map((proof) => formatNote(proof, allNamespaces) + formatShipping(proof, allNamespaces))
+      const view = verifications.some(({ shipping }) => shipping) ? SHIPPING_VIEW : VIEW;
+      if (verifications.length > 0 || output !== undefined)
+        new Printer(view, options, io).printAll(verifications);
+      if (verifications.length > 0 && output === undefined) {
+        const notes = verifications
+          .map(
+            (verification) =>
+              formatNote(verification, allNamespaces) + formatShipping(verification, allNamespaces),
+          )
           .join('');
-        io.out(`${notes === '' ? '' : `\n${notes}`}\n${formatSummary(proofs)}`);
+        io.out(`${notes === '' ? '' : `\n${notes}`}\n${formatSummary(verifications)}`);
       }
-      const isProven = proofs.every(
+      const isVerified = verifications.every(
         ({ result, shipping }) => result === 'enforced' && !shipping?.problems.length,
       );
-      const isComplete = proofs.length > 0 && listMissingNames(names, proofs).length === 0;
-      finish(isProven && isComplete ? EXIT.ok : EXIT.problems);
+      const isComplete = verifications.length > 0 && listMissingNames(names, verifications).length === 0;
+      finish(isVerified && isComplete ? EXIT.ok : EXIT.problems);
     });
 }
 
@@ -157,12 +161,12 @@ async function verifyClusters(
     throw new UsageError(
       '--child-kubeconfig needs exactly one cluster, but several namespaces have this one. Choose one with -n.',
     );
-  const proofs: Verification[] = [];
+  const verifications: Verification[] = [];
   await forEachLimit(clusters.entries(), MAX_PARALLEL_CLUSTERS, async ([index, cluster]) => {
-    proofs[index] = await verifyEnforcement(fleet, cluster, io.env, access);
+    verifications[index] = await verifyEnforcement(fleet, cluster, io.env, access);
   });
   io.err(await formatGapWarnings(session.client, clusters, namespace, fleet.cache));
-  return proofs;
+  return verifications;
 }
 
 /** Explains why a policy could not be verified, and lists the API servers that may not be enforcing the policy. */
@@ -180,15 +184,15 @@ function formatNote(
   return wrap(`${cluster}: ${reason}`, '  ') + lines.map((line) => `${printableLine(line)}\n`).join('');
 }
 
-function formatShipping(proof: Verification, isAcrossNamespaces = false): string {
-  const { problems = [] } = proof.shipping ?? {};
+function formatShipping(verification: Verification, isAcrossNamespaces = false): string {
+  const { problems = [] } = verification.shipping ?? {};
   return problems
-    .map((text) => wrap(`${qualifyName(proof, isAcrossNamespaces)}: ${printableLine(text)}`, '  '))
+    .map((text) => wrap(`${qualifyName(verification, isAcrossNamespaces)}: ${printableLine(text)}`, '  '))
     .join('');
 }
 
-function formatSummary(proofs: readonly Verification[]): string {
-  const counts = countLabels(proofs.map(({ result }) => result).sort());
-  const failing = proofs.filter(({ shipping }) => shipping?.problems.length).length;
-  return `${count(proofs.length, 'cluster')}: ${formatCounts(counts)}${failing > 0 ? `; ${failing} with a shipping problem` : ''}\n`;
+function formatSummary(verifications: readonly Verification[]): string {
+  const counts = countLabels(verifications.map(({ result }) => result).sort());
+  const failing = verifications.filter(({ shipping }) => shipping?.problems.length).length;
+  return `${count(verifications.length, 'cluster')}: ${formatCounts(counts)}${failing > 0 ? `; ${failing} with a shipping problem` : ''}\n`;
 }

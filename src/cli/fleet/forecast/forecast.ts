@@ -5,7 +5,7 @@ import { assessCluster, type Assessment } from '../../../operator/plan/progress/
 import { describeDecision } from '../../../operator/plan/reports/cluster/describe.ts';
 import { describeUnsupportedPolicy } from '../../../operator/plan/reports/cluster/messages.ts';
 import { evaluateReport } from '../../../operator/plan/reports/kcm/audit-report-verdict.ts';
-import { describeActions } from '../state/cluster-state.ts';
+import { describeActions } from '../state/action-text.ts';
 import { classifyPlan, type PlanEffect } from './plan-impact.ts';
 import { hasLostReference } from '../../../operator/plan/writes/clear.ts';
 import { decide } from '../../../operator/plan/writes/decide.ts';

@@ -1,6 +1,6 @@
 import { evaluateWindows } from '../../../operator/plan/objects/window/schedule.ts';
 import { evaluateChangeRules } from '../../../operator/plan/order/change-rules.ts';
-import { clusterIsBroken } from '../../../operator/plan/order/broken.ts';
+import { mayBeBrokenByPolicy } from '../../../operator/plan/order/broken.ts';
 import { assessCluster, type Assessment } from '../../../operator/plan/progress/assess.ts';
 import { listInherited, listSoakedRevisions } from '../../../operator/plan/progress/soak.ts';
 import { withHalts } from '../state/halts.ts';
@@ -64,7 +64,7 @@ export function assumeTurn(cluster: Assessment): FleetState {
   return {
     clusters: 1,
     changing: 0,
-    isTestedElsewhere: isTestedElsewhere === true && !clusterIsBroken(cluster),
+    isTestedElsewhere: isTestedElsewhere === true && !mayBeBrokenByPolicy(cluster),
     ...(desired && { desired: cluster.areValuesCurrent ? desired : { ...desired, halt: undefined } }),
     ...(recorded && { recorded }),
   };

@@ -1,5 +1,5 @@
 import { findKind } from '../../../operator/plan/facts/kind.ts';
-import { clusterIsBroken } from '../../../operator/plan/order/broken.ts';
+import { mayBeBrokenByPolicy } from '../../../operator/plan/order/broken.ts';
 import { assessCluster } from '../../../operator/plan/progress/assess.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import type { FleetForecast } from './fleet-state.ts';
@@ -30,6 +30,6 @@ export function createUntestedCheck(
     const cluster = assessCluster(observed, settings);
     const hasPassed =
       index.summary(deployment.namespace, wanted).getBestFinished(findKind(cluster) ?? '') >= 0;
-    return !hasPassed && !clusterIsBroken(cluster);
+    return !hasPassed && !mayBeBrokenByPolicy(cluster);
   };
 }

@@ -37,7 +37,7 @@ export function suggestHaltRecovery(
 }
 
 /**
- * Only the broken cluster's own history shows what it needs. That cluster can be outside the selection, or may not report its failure yet,
+ * Only the broken cluster's own rollout record shows what it needs. That cluster can be outside the selection, or may not report its failure yet,
  * because the operator records the halt first.
  */
 function suggestKeeping(halts: readonly HaltState[], clusters: readonly ClusterState[]): Paragraph[] {

@@ -42,8 +42,8 @@ export function describeUnenrolled(
   return `${subject} ${steps} To opt out, annotate the Cluster with ${ANNOTATION_DEFAULT}=false.`;
 }
 
-/** Returns the rollout history that the operator has left on the ConfigMap. Nobody updates it without a ClusterDeployment. */
-export function readLeftHistory({ target }: UnenrolledCluster, cache: ClusterStore): readonly RolloutEntry[] {
+/** Returns the rollout record that the operator has left on the ConfigMap. Nobody updates it without a ClusterDeployment. */
+export function readLeftRecord({ target }: UnenrolledCluster, cache: ClusterStore): readonly RolloutEntry[] {
   const changes = (target?.policyRef && cache.configMaps.get(configMapName(target.key))?.changes) ?? [];
   return changes[0]?.hash === target?.policyRef?.hash ? changes : [];
 }
@@ -53,7 +53,7 @@ export function isLeftUnhealthy(found: UnenrolledCluster, cache: ClusterStore): 
   const { cluster, isExempt, target } = found;
   if (isExempt || target?.policyRef === undefined) return false;
   const { ControlPlaneMachinesReady: areMachinesReady } = cluster.conditions;
-  const hasFailed = readLeftHistory(found, cache)[0]?.phase === 'failed';
+  const hasFailed = readLeftRecord(found, cache)[0]?.phase === 'failed';
   return reportsDefiniteOutage(cluster) || areMachinesReady === false || (hasFailed && !areMachinesReady);
 }
 

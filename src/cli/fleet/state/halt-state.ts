@@ -99,23 +99,25 @@ function listRevertCommands(fleet: Fleet, clusters: readonly ClusterState[], has
         if (!shown.has(policy.key) || previous === undefined || other !== undefined) return [];
         if (isUnedited(policy, hash) || !isStored(policy, previous)) return [];
         const command = formatUndoCommand(policy).slice(1, -1);
-        return { command, previous, isBroken: broken.has(policy.key) };
+        return { command, previous, hasBrokenCluster: broken.has(policy.key) };
       });
       return mergeReverts(reverts);
     })
-    .sort((a, b) => Number(b.isBroken) - Number(a.isBroken) || (a.command < b.command ? -1 : 1))
+    .sort(
+      (a, b) => Number(b.hasBrokenCluster) - Number(a.hasBrokenCluster) || (a.command < b.command ? -1 : 1),
+    )
     .map(({ command, previous }) => `${command} --to ${previous}`);
 }
 
 interface Revert {
   command: string;
   previous: string;
-  isBroken: boolean;
+  hasBrokenCluster: boolean;
 }
 
 /** Many copies that return to the same revision need only one command. With -A, its namespace selects the revision to undo. */
 function mergeReverts(reverts: Revert[]): Revert[] {
-  const [first] = reverts.toSorted((a, b) => Number(b.isBroken) - Number(a.isBroken));
+  const [first] = reverts.toSorted((a, b) => Number(b.hasBrokenCluster) - Number(a.hasBrokenCluster));
   const isMerged =
     reverts.length > MAX_NAMES && reverts.every(({ previous }) => previous === first?.previous);
   return first && isMerged ? [{ ...first, command: `${first.command} -A` }] : reverts;

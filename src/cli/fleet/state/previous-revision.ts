@@ -12,7 +12,7 @@ export interface PolicyInFleet extends ObjectMeta {
 }
 
 /** A cluster's rollouts, newest first. */
-export interface History {
+export interface ClusterRecord {
   cluster: string;
   entries: readonly Pick<RolloutEntry, 'hash' | 'phase'>[];
 }
@@ -35,10 +35,10 @@ export function listPrevious(
   policies: readonly PolicyInFleet[],
   current: string | undefined,
 ): Map<string, string[]> {
-  const histories = policies.flatMap(readHistories);
-  const hashes = new Set(histories.flatMap(({ entries }) => entries.map(({ hash }) => hash)));
+  const records = policies.flatMap(readRecords);
+  const hashes = new Set(records.flatMap(({ entries }) => entries.map(({ hash }) => hash)));
   const halted = [...hashes].filter((hash) => policies.some((policy) => isHalted(policy, hash)));
-  return findPreviousRevisions(histories, current, (hash) => halted.includes(hash));
+  return findPreviousRevisions(records, current, (hash) => halted.includes(hash));
 }
 
 export function isStored({ fleet, namespace }: PolicyInFleet, hash: string): boolean {
@@ -50,9 +50,7 @@ export function isStored({ fleet, namespace }: PolicyInFleet, hash: string): boo
  * a cluster that still has another revision of this policy proves an edit.
  */
 export function isUnedited(policy: PolicyInFleet, current: string | undefined): boolean {
-  return (
-    policy.generation === 1 && readHistories(policy).every(({ entries }) => entries[0]?.hash === current)
-  );
+  return policy.generation === 1 && readRecords(policy).every(({ entries }) => entries[0]?.hash === current);
 }
 
 /**
@@ -62,40 +60,41 @@ export function isUnedited(policy: PolicyInFleet, current: string | undefined): 
  * @returns the sorted clusters of each hash. Several hashes mean that the clusters disagree.
  */
 export function findPreviousRevisions(
-  histories: readonly History[],
+  records: readonly ClusterRecord[],
   current: string | undefined,
   isHalted: (hash: string) => boolean,
 ): Map<string, string[]> {
   const previous = new Map<string, string[]>();
-  for (const { cluster, entries } of histories.toSorted((a, b) => (a.cluster < b.cluster ? -1 : 1))) {
+  for (const { cluster, entries } of records.toSorted((a, b) => (a.cluster < b.cluster ? -1 : 1))) {
     const { hash = NO_POLICY } =
       entries.find((entry) => entry.hash !== current && isFinished(entry.phase) && !isHalted(entry.hash)) ??
       {};
-    if (hash === NO_POLICY) continue;
-    const clusters = previous.get(hash) ?? [];
-    clusters.push(cluster);
-    previous.set(hash, clusters);
+    if (hash !== NO_POLICY) previous.getOrInsert(hash, []).push(cluster);
   }
   const isReplaced = (older: string) =>
-    [...previous.keys()].some((newer) => newer !== older && wasLeftFor(histories, older, newer));
+    [...previous.keys()].some((newer) => newer !== older && wasLeftFor(records, older, newer));
   const newest = [...previous].filter(([hash]) => !isReplaced(hash));
   return newest.length === 0 ? previous : new Map(newest);
 }
 
 /** Reports whether a cluster had the revision `older` before its last rollout of `newer`. */
-export function wasLeftFor(histories: readonly History[], older: string | undefined, newer: string): boolean {
-  return histories.some(({ entries }) => {
+export function wasLeftFor(
+  records: readonly ClusterRecord[],
+  older: string | undefined,
+  newer: string,
+): boolean {
+  return records.some(({ entries }) => {
     const hashes: (string | undefined)[] = entries.map(({ hash }) => hash);
     return hashes.includes(newer) && hashes.includes(older, hashes.indexOf(newer));
   });
 }
 
 /** Leaves out the clusters that reference the policy but still run another policy. */
-export function readHistories({
+export function readRecords({
   fleet: { cache, canObserve, session },
   key,
   name,
-}: PolicyInFleet): History[] {
+}: PolicyInFleet): ClusterRecord[] {
   return cache.deployments.byIndex('policy', key).flatMap((deployment) => {
     const observed = observe(cache, deployment.key, session.clock.now());
     if (observed?.configMap?.policy !== name) return [];

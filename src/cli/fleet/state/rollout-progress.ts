@@ -8,7 +8,7 @@ import type { Assessment } from '../../../operator/plan/progress/assess.ts';
 import { findSoakEnd } from '../../../operator/plan/progress/soak.ts';
 import { readWait, type ReportedWait } from '../../../operator/plan/reports/cluster/stored-wait.ts';
 import { findReportedCondition } from './reported-condition.ts';
-import { findRunningRevision, UNKNOWN_REVISION, type RunningRevision } from './running-revision.ts';
+import { toRunningRevision, UNKNOWN_REVISION, type RunningRevision } from './running-revision.ts';
 
 /** `unknown` means that neither the CLI nor the operator could determine the answer. */
 export type TriState = 'yes' | 'no' | 'unknown';
@@ -68,7 +68,7 @@ export function getRolloutProgress(cluster: Assessment): RolloutProgress {
     delivered: deployment.auditPolicy === undefined ? null : cluster.isDelivered && !isKcmBehind(cluster),
     running: record?.isDisplaced
       ? UNKNOWN_REVISION
-      : findRunningRevision(changes, { isVerified: rollout.isVerified, areNodesObservable }),
+      : toRunningRevision(changes, { isVerified: rollout.isVerified, areNodesObservable }),
     since: target?.policyRef === undefined ? null : formatTimestamp(findSinceMs(cluster)),
     wave: deployment.wave,
     ...readReportedWait(findReportedCondition(cluster)),

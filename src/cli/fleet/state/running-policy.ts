@@ -2,8 +2,9 @@ import { getString } from '../../../api/json.ts';
 import { CONFIG_MAPS, CONTROLLER_REVISIONS, type Resource } from '../../../api/kinds.ts';
 import { POLICY_KEY, revisionName } from '../../../api/names.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
-import { isFinished, NO_POLICY, type RolloutEntry } from '../../../operator/plan/objects/changes.ts';
+import { NO_POLICY, type RolloutEntry } from '../../../operator/plan/objects/changes.ts';
 import { checkPolicyMounted, deriveControlPlaneState } from '../../../operator/plan/facts/control-plane.ts';
+import { findRunningRevisions } from '../../../operator/plan/facts/running-revisions.ts';
 import type { Evidence } from '../../../operator/plan/objects/history.ts';
 import { listPeriods, readPeriods, type Period } from './periods.ts';
 import { getStateTerms, getTargetState, type ClusterState } from './cluster-state.ts';
@@ -51,7 +52,7 @@ export function readNodeStatus(observed: Observed | undefined): NodeStatus {
 
 const OUTDATED_NODES = 'not all its nodes have the current spec of the control plane';
 
-/** Determines which policy revisions a cluster is running. `recorded` is the latest entry in the cluster's stored rollout history. */
+/** Weakens the claim of a cluster's rollout record by what its objects show now. `recorded` is the latest entry in the cluster's stored rollout record. */
 export function determineRunningPolicy(
   cluster: ClusterState,
   status: NodeStatus,
@@ -86,24 +87,22 @@ export function determineRunningPolicy(
     return running('unknown', `its ConfigMap and its ${kind} ${place} disagree`);
   if (policy === null && state !== 'PolicyRequired')
     return running('none', `its policy is being removed (${state})`);
-  // During a rollout, a node may be running the revision from the last completed rollout or any later revision.
-  const last = changes.findIndex((change) => isFinished(change.state));
-  const hashes = [...new Set(changes.slice(0, last < 0 ? undefined : last + 1).map((each) => each.hash))];
+  const { evidence, finished, hashes } = findRunningRevisions(
+    changes.map((each) => ({ ...each, phase: each.state })),
+  );
   const policies = hashes.filter((each) => each !== NO_POLICY);
   if (status.isApiServerDown)
     return running('unknown', 'Cluster API reports that its API server is down', policies);
-  if (last < 0 || policies.length < hashes.length)
+  if (finished === undefined || policies.length < hashes.length)
     return running('unknown', `not all nodes are known to have a policy yet (${state})`, policies);
-  // A node that started while the control plane had lost its policy may still be running.
-  if (changes.slice(0, last).some((each) => each.state === 'notConsumed'))
-    return running('unknown', OUTDATED_NODES, hashes);
+  if (evidence === 'unknown') return running('unknown', OUTDATED_NODES, hashes);
   if (state === CONTROL_PLANE_UNREADABLE.state)
     return running(
       'unknown',
       'you cannot read its control plane, and the operator has not confirmed it',
       hashes,
     );
-  if (consumed === 'unknown' || status.nodes === 'unseen' || changes[last]?.state !== 'done')
+  if (consumed === 'unknown' || status.nodes === 'unseen' || evidence === 'unconfirmed')
     return running('unconfirmed', 'the policy on its nodes cannot be seen (run verify)', hashes);
   if (rolledOut !== 'yes') return running('confirmed', `its update has not finished (${state})`, hashes);
   if (status.nodes === 'outdated') return running('unknown', OUTDATED_NODES, hashes);

@@ -1,4 +1,5 @@
-import { isFinished, type RolloutEntry } from '../../../operator/plan/objects/changes.ts';
+import { findRunningRevisions } from '../../../operator/plan/facts/running-revisions.ts';
+import type { RolloutEntry } from '../../../operator/plan/objects/changes.ts';
 
 /** The revision on a cluster's control-plane nodes, as printed by `-o json`. The hash is `none` after a removal. */
 export interface RunningRevision {
@@ -19,20 +20,22 @@ export interface RunningRevision {
 export const UNKNOWN_REVISION: RunningRevision = { confidence: 'unknown', hash: null, from: null, to: null };
 
 /**
- * Derives the running revision from a rollout record. Returns null if the cluster has never had a policy.
+ * Puts a rollout record's running revisions into the form of `-o json`. Returns null if the cluster has never had a policy.
  * @param changes the record's entries, newest first
  * @param isVerified whether the provider has confirmed the newest entry
  * @param areNodesObservable whether the provider is known to report the revision of its nodes
  */
-export function findRunningRevision(
+export function toRunningRevision(
   changes: readonly Pick<RolloutEntry, 'hash' | 'phase'>[],
   { isVerified, areNodesObservable }: { isVerified: boolean; areNodesObservable: boolean },
 ): RunningRevision | null {
-  const [last, previous] = changes;
-  if (last === undefined) return null;
-  if (isFinished(last.phase))
-    return { ...UNKNOWN_REVISION, confidence: isVerified ? 'confirmed' : 'unconfirmed', hash: last.hash };
-  const from = previous?.phase === 'done' ? previous.hash : null;
+  const { finished, unfinished } = findRunningRevisions(changes);
+  const [last] = unfinished;
+  if (last === undefined) {
+    const confidence = isVerified ? 'confirmed' : 'unconfirmed';
+    return finished ? { ...UNKNOWN_REVISION, confidence, hash: finished.hash } : null;
+  }
+  const from = unfinished.length === 1 && finished?.phase === 'done' ? finished.hash : null;
   if (last.phase === 'notConsumed' || (from === null && !areNodesObservable)) return UNKNOWN_REVISION;
   return { confidence: 'changing', hash: null, from, to: last.hash };
 }

@@ -1,7 +1,8 @@
 import { CLUSTER_DEPLOYMENTS, type Resource } from '../../../api/kinds.ts';
 import { isKubeError } from '../../../framework/kube/errors.ts';
 import { listAll } from '../../../framework/kube/list-all.ts';
-import { buildUnenrolledState, evaluateClusterState, type ClusterState } from './cluster-state.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { buildUnenrolledState, evaluateClusterState } from './evaluate-cluster.ts';
 import { describeExternalHalt } from './halts.ts';
 import { formatHoldRemoval } from '../../../operator/plan/reports/cluster/commands.ts';
 import { readPeriods } from './periods.ts';
@@ -9,7 +10,7 @@ import { joinSentences } from '../../../text/format.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
 import type { PlanSettings } from '../../../operator/plan/types.ts';
 import { listUnenrolled } from '../../../operator/controllers/unenrolled.ts';
-import { describeUnenrolled, isLeftUnhealthy, readLeftHistory } from './enrolment.ts';
+import { describeUnenrolled, isLeftUnhealthy, readLeftRecord } from './enrolment.ts';
 import type { NamespacedName } from '../read/follow.ts';
 import type { OperatorDeployment } from '../read/operator-deployment.ts';
 import { findServingOperator } from '../read/operator-settings.ts';
@@ -97,7 +98,7 @@ export async function selectUnenrolled(
     return buildUnenrolledState(each, {
       ok: !isLeftUnhealthy(each, cache),
       message: describeUnenrolled(each, cache, settings),
-      history: readLeftHistory(each, cache),
+      changes: readLeftRecord(each, cache),
     });
   });
 }

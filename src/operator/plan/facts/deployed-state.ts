@@ -127,8 +127,8 @@ function hasStoredContent(configMap: PolicyConfigMap, { storedRevisions }: Obser
 }
 
 /**
- * Reports whether the content matches the rollout history. This is needed because a deleted ControllerRevision is never recreated. After a
- * repair, the annotation can still name another revision. If the policy was removed before it ever reached the values, the history has only
+ * Reports whether the content matches the rollout record. This is needed because a deleted ControllerRevision is never recreated. After a
+ * repair, the annotation can still name another revision. If the policy was removed before it ever reached the values, the rollout record has only
  * that removal.
  */
 function hasRecordedContent({ annotatedSha256, changes, releasedAt, sha256 }: PolicyConfigMap): boolean {

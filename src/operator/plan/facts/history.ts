@@ -1,5 +1,5 @@
 import type { Reason } from '../../../api/reasons.ts';
-import { isFinished, NO_POLICY, type RolloutEntry } from '../objects/changes.ts';
+import { NO_POLICY, type RolloutEntry } from '../objects/changes.ts';
 import type { HistoryEntry } from '../objects/history.ts';
 import type { Observed } from '../types.ts';
 import { findDeletion } from './deletion.ts';
@@ -7,6 +7,7 @@ import { isObserver, isValuesWritePending } from './deployed-state.ts';
 import { findLastReport, findLastSeen } from './last-report.ts';
 import { readRolloutRecord, type RolloutRecord } from './record.ts';
 import { isRestored } from './restore.ts';
+import { findRunningRevisions } from './running-revisions.ts';
 
 type NodeState = Pick<HistoryEntry, 'evidence' | 'hashes' | 'state'>;
 
@@ -40,7 +41,7 @@ export function extendHistory(
   const recorded = changes.reduceRight(
     (entries, { sinceMs }, index) =>
       sinceMs > (last?.sinceMs ?? 0)
-        ? add(entries, describeChanges(changes.slice(index), isUnlogged), sinceMs)
+        ? add(entries, toNodeState(changes.slice(index), isUnlogged), sinceMs)
         : entries,
     history,
   );
@@ -82,7 +83,7 @@ function mayBeLate(
 export function convertChanges(changes: readonly RolloutEntry[]): readonly HistoryEntry[] {
   return changes.reduceRight<readonly HistoryEntry[]>(
     (entries, { sinceMs }, index) =>
-      append(entries, describeChanges(changes.slice(index), false), sinceMs, false),
+      append(entries, toNodeState(changes.slice(index), false), sinceMs, false),
     [],
   );
 }
@@ -119,16 +120,14 @@ function isDeletion({ state }: NodeState): boolean {
   return state === 'deleting' || state === 'deleted';
 }
 
-/** A node may run the last revision that has finished, or any later one. */
-function describeChanges(changes: readonly RolloutEntry[], isUnlogged: boolean): NodeState {
-  const index = changes.findIndex(({ phase }) => isFinished(phase));
-  const open = index < 0 ? changes : changes.slice(0, index + 1);
-  const hashes = [...new Set(open.map(({ hash }) => hash))];
-  const base = { state: changes[0]?.phase ?? 'rolling', hashes };
-  if (index < 0 || open.some(({ phase }) => phase === 'notConsumed')) return { ...base, evidence: 'unknown' };
-  if (hashes.includes(NO_POLICY)) return { ...base, evidence: 'none' };
-  if (isUnlogged) return { ...base, evidence: 'noLog' };
-  return { ...base, evidence: changes[index]?.phase === 'done' ? 'confirmed' : 'unconfirmed' };
+function toNodeState(changes: readonly RolloutEntry[], isUnlogged: boolean): NodeState {
+  const { evidence, hashes } = findRunningRevisions(changes);
+  const hasPolicy = evidence === 'confirmed' || evidence === 'unconfirmed';
+  return {
+    state: changes[0]?.phase ?? 'rolling',
+    hashes,
+    evidence: hasPolicy && isUnlogged ? 'noLog' : evidence,
+  };
 }
 
 function describeNow(
@@ -142,7 +141,7 @@ function describeNow(
     if (last?.hashes.join() === NO_POLICY && !isDeletion(last)) return last;
     return { state: 'applied', evidence: observed.target ? 'none' : 'unknown', hashes: [NO_POLICY] };
   }
-  const state = describeChanges([record, ...record.earlier], isUnlogged);
+  const state = toNodeState([record, ...record.earlier], isUnlogged);
   return isInDoubt(observed, record) && state.evidence !== 'none' ? { ...state, evidence: 'unknown' } : state;
 }
 

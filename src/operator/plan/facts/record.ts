@@ -88,7 +88,7 @@ export function getValuesHash(observed: Observed): string {
   return findDeployedRef(observed)?.hash ?? NO_POLICY;
 }
 
-/** Returns the stored rollout history. If KCM delivers the policy, the history is read from the report and the ConfigMap is ignored. */
+/** Returns the stored entries of the rollout record. If KCM delivers the policy, they are read from the report and the ConfigMap is ignored. */
 export function readStoredEntries(observed: Observed): readonly RolloutEntry[] {
   return (isObserver(observed) ? observed.report : observed.configMap)?.changes ?? [];
 }
@@ -123,7 +123,7 @@ export function isStillVerified({ target, report }: Observed): boolean {
   return target !== undefined && target.uid === uid && target.generation <= generation + 1;
 }
 
-/** Returns the stored history, corrected for interrupted updates and for updates that an older operator did not record. */
+/** Returns the stored rollout record, corrected for interrupted updates and for updates that an older operator did not record. */
 function readConfigMapEntries(observed: Observed, hash: string): readonly RolloutEntry[] {
   const { configMap } = observed;
   const stored = configMap?.changes ?? [];
@@ -140,7 +140,7 @@ function readConfigMapEntries(observed: Observed, hash: string): readonly Rollou
   return earlier[0]?.hash === hash ? earlier : addMissingEntry(observed, hash, earlier);
 }
 
-/** Adds the history entry that is missing if someone else or an older operator set the values, or if the ConfigMap was lost. */
+/** Adds the rollout record entry that is missing if someone else or an older operator set the values, or if the ConfigMap was lost. */
 function addMissingEntry(
   observed: Observed,
   hash: string,
@@ -219,7 +219,7 @@ export function isRolledBack(observed: Observed): boolean {
   if (newest === undefined || newest.isAttempt) return false;
   const { before, release } = readSnapshot(observed);
   if (release === undefined || before === undefined || before.uid !== uid) return isRemediated === true;
-  // Any later change to the spec, such as a suspension, outdates the failure. The history shows the rollback until Flux tries again.
+  // Any later change to the spec, such as a suspension, outdates the failure. The rollout record shows the rollback until Flux tries again.
   const isAttemptOutdated = before.generation < attemptedGeneration && attemptedGeneration < generation;
   if (failure === undefined && (isProgressing || !isAttemptOutdated)) return false;
   // If Flux was still applying earlier values when the operator made its update, it rolls back to those, so the digest differs.

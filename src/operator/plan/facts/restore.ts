@@ -21,7 +21,7 @@ export function isAwaitingCluster(observed: Objects): boolean {
   const { capiCluster, now = Infinity, target, unread } = observed;
   if (capiCluster !== undefined || unread?.includes('cluster')) return false;
   if (!isRestored(observed)) return false;
-  const phases = readHistory(observed).map(({ phase }) => phase);
+  const phases = readRolloutEntries(observed).map(({ phase }) => phase);
   // Only a cluster with a Cluster can have a confirmed rollout, or be recorded as a canary.
   if (phases.includes('done') || findRestoredCanary(observed) !== undefined) return true;
   // The first update of an adopted or rebuilt cluster leaves no trace of its Cluster until that update is done.
@@ -56,6 +56,6 @@ function hasRestoreLabel({ configMap, deployment, target }: Objects): boolean {
   return (target.createdMs ?? Infinity) < (deployment.createdMs ?? 0) + DEFAULT_SETTINGS.rollDeadlineMs;
 }
 
-function readHistory({ configMap, report }: Objects): readonly RolloutEntry[] {
+function readRolloutEntries({ configMap, report }: Objects): readonly RolloutEntry[] {
   return configMap?.changes.length ? configMap.changes : (report?.changes ?? []);
 }

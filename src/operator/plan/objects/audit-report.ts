@@ -23,7 +23,7 @@ const MAX_STATUS_LENGTH = 16_384;
 export interface ClusterAuditReport extends ObjectMeta, BackupState {
   owners: readonly JsonObject[];
   status: JsonObject;
-  /** The rollout history, newest first. It is stored in an annotation, because older CRD versions would prune a new status field. */
+  /** The rollout record, newest first. It is stored in an annotation, because older CRD versions would prune a new status field. */
   changes: readonly RolloutEntry[];
   /** The last HelmRelease generation at which all nodes were confirmed to be running the latest revision. */
   verified: HelmReleaseVersion | undefined;

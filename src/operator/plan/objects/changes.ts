@@ -14,7 +14,7 @@ import { getAnnotation } from './object-meta.ts';
 export const PHASES = ['rolling', 'done', 'applied', 'failed', 'notConsumed', 'stuck'] as const;
 export type Phase = (typeof PHASES)[number];
 
-/** One entry in the rollout history that is stored on a cluster's ConfigMap. */
+/** One entry in the rollout record that is stored on a cluster's ConfigMap. */
 export interface RolloutEntry {
   /** The hash of the revision, or `none` if the rollout removed the policy. */
   hash: string;
@@ -57,7 +57,7 @@ export function formatTimestamp(ms: number): string {
 
 /**
  * Reports whether the control plane lost a revision after its rollout had finished. The loss and the return each get an entry of their own.
- * @param changes a rollout history, newest first
+ * @param changes a rollout record, newest first
  */
 export function wasLostAfterRollout(changes: readonly RolloutEntry[]): boolean {
   const index = changes[0]?.phase === 'notConsumed' ? 0 : 1;
@@ -85,7 +85,7 @@ export function isInProgress(phase: Phase): boolean {
 }
 
 /**
- * What the operator has seen of a control plane, beyond what the history shows.
+ * What the operator has seen of a control plane, beyond what the rollout record shows.
  * - `readable`: the spec could be read, although the provider confirms no update
  * - `unlogged`: not all nodes have had an audit backend yet. Without this value, a missing backend is a loss.
  */
@@ -96,7 +96,7 @@ export function readSeen(raw: unknown): { seen?: Seen } {
   return seen === 'readable' || seen === 'unlogged' ? { seen } : {};
 }
 
-/** Reports whether no policy has finished on a cluster, or none since its last removal. A full history may have dropped that entry. */
+/** Reports whether no policy has finished on a cluster, or none since its last removal. A full rollout record may have dropped that entry. */
 export function hasFirstPolicy(changes: readonly Pick<RolloutEntry, 'hash' | 'phase'>[]): boolean {
   const last = changes.find(({ phase }) => isFinished(phase));
   return last === undefined ? changes.length > 0 && changes.length < MAX_ENTRIES : last.hash === NO_POLICY;

@@ -5,7 +5,7 @@ import { isLeftoverBroken } from '../progress/failure-cause.ts';
 import { isSuspect } from './summary.ts';
 
 /** Reports whether a policy may have broken the cluster. A fix may then start, even though the cluster is unhealthy and its rollout is unfinished. */
-export function clusterIsBroken(cluster: Assessment): boolean {
+export function mayBeBrokenByPolicy(cluster: Assessment): boolean {
   const { nodes, phase } = cluster.rollout;
   if (nodes === 'leftover' && isLeftoverBroken(cluster)) return true;
   if (isInProgress(phase))

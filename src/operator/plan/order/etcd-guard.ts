@@ -27,10 +27,10 @@ export function findEtcdRisk(cluster: Assessment, change: Change): EtcdRisk | un
 /** The state of the Machine that a revert would delete, or the wait that keeps the operator from seeing it. */
 export type EtcdRisk = 'restore' | 'readable' | 'hidden' | 'expected' | 'noHost' | 'booting' | 'deadMember';
 
-/** A new revision outdates both Machines, and the provider then deletes neither. The old node may run any revision in the history, or none. */
+/** A new revision outdates both Machines, and the provider then deletes neither. The old node may run any revision in the rollout record, or none. */
 function mayBeRevert({ rollout: { changes } }: Assessment, { hash }: Change): boolean {
-  const isHistoryKnown = changes.some(({ phase }) => isFinished(phase));
-  return !isHistoryKnown || hash === NO_POLICY || changes.some((entry) => entry.hash === hash);
+  const isRecordKnown = changes.some(({ phase }) => isFinished(phase));
+  return !isRecordKnown || hash === NO_POLICY || changes.some((entry) => entry.hash === hash);
 }
 
 /** The time that a Machine spends waiting for a host does not count. */

@@ -8,7 +8,7 @@ import { isFinished } from '../objects/changes.ts';
 import { deriveSignals } from '../progress/signals.ts';
 
 /** What the current process remembers about a cluster, besides its last plan. */
-export interface MemberHistory {
+export interface MemberMemory {
   /** When `describeIntent` last changed, or the process started, in epoch milliseconds. */
   intentSinceMs?: number;
   /** True if the cluster's reconciles have been failing for the whole rollout deadline. No other cluster waits for it any longer. */
@@ -30,21 +30,21 @@ const ENDED: Standing = { phase: 'ended', takesSlot: false };
 const FAILED: Standing = { phase: 'failed', takesSlot: false };
 const PASSED_OVER: Standing = { ...ENDED, mayNeverEnd: true };
 
-export function classifyRollout(facts: ClusterFacts, history: MemberHistory): Standing {
+export function classifyRollout(facts: ClusterFacts, memory: MemberMemory): Standing {
   const { record } = facts;
   if (record === undefined) return ENDED;
   if (!canRecordResult(facts, record)) return PASSED_OVER;
   if (record.phase === 'failed') return FAILED;
-  if (record.phase === 'stuck') return classifyOverdue(facts, record, history);
-  if (record.phase === 'rolling') return classifyRolling(facts, record, history);
+  if (record.phase === 'stuck') return classifyOverdue(facts, record, memory);
+  if (record.phase === 'rolling') return classifyRolling(facts, record, memory);
   return ENDED;
 }
 
-function classifyRolling(facts: ClusterFacts, record: RolloutRecord, history: MemberHistory): Standing {
+function classifyRolling(facts: ClusterFacts, record: RolloutRecord, memory: MemberMemory): Standing {
   // The operator cannot record a missed deadline if its writes fail, or if a pause keeps it from restoring the ConfigMap.
-  const lostUntilMs = findLostRecordDeadline(facts, history);
-  if (history.isUnreachable || facts.now >= (lostUntilMs ?? Infinity))
-    return classifyOverdue(facts, record, history);
+  const lostUntilMs = findLostRecordDeadline(facts, memory);
+  if (memory.isUnreachable || facts.now >= (lostUntilMs ?? Infinity))
+    return classifyOverdue(facts, record, memory);
 
   const replacesNoNode = record.stateBefore === 'new' || facts.target?.flux.schemaError !== undefined;
   if (replacesNoNode) return ENDED;
@@ -58,7 +58,7 @@ function classifyRolling(facts: ClusterFacts, record: RolloutRecord, history: Me
 function classifyOverdue(
   facts: ClusterFacts,
   record: RolloutRecord,
-  { isUnreachable }: MemberHistory,
+  { isUnreachable }: MemberMemory,
 ): Standing {
   const testsRevision = record.stateBefore === 'healthy' || isRepeatedAttempt(record);
   // A broken cluster stays the canary of its fix, or each attempt would break another cluster.
@@ -73,7 +73,7 @@ function classifyOverdue(
 
 function findLostRecordDeadline(
   facts: ClusterFacts,
-  { intentSinceMs = 0, rollDeadlineMs = DEFAULT_SETTINGS.rollDeadlineMs }: MemberHistory,
+  { intentSinceMs = 0, rollDeadlineMs = DEFAULT_SETTINGS.rollDeadlineMs }: MemberMemory,
 ): number | undefined {
   if (facts.configMap !== undefined || isBeingRestored(facts)) return undefined;
   return intentSinceMs + rollDeadlineMs;

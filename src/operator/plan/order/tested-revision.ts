@@ -53,11 +53,12 @@ export function findTestedRevision(
   const usable = listBehind(namespace)
     .filter(isUsable)
     .sort((a, b) => b.wave - a.wave || a.key.localeCompare(b.key));
-  const isProven = (neighbour: FleetMember) => findAwaited(neighbour, neighbour.latestHash) === undefined;
+  const isVerifiedInCanaryWave = (neighbour: FleetMember) =>
+    findAwaited(neighbour, neighbour.latestHash) === undefined;
   // A revision without proof may be a withdrawn edit. So it replaces only a stopped revision, or an unproven one that production still awaits.
   const isLastResort = (neighbour: FleetMember) =>
     isStopped || (isAhead(neighbour) && neighbour.wave > (findAwaited(neighbour, desired) ?? Infinity));
-  return (usable.find(isProven) ?? usable.find(isLastResort))?.latestHash;
+  return (usable.find(isVerifiedInCanaryWave) ?? usable.find(isLastResort))?.latestHash;
 }
 
 /**

@@ -158,8 +158,8 @@ export function measureElapsed(timers: Timers, monotonicMs: number): ElapsedTime
 }
 
 /**
- * Estimates the elapsed times for a CLI command, which only observes a cluster once. The rollout's age comes from the stored history.
- * Without a history, the rollout is treated as old enough to report what is blocking it, but never as past its deadline.
+ * Estimates the elapsed times for a CLI command, which only observes a cluster once. The rollout's age comes from the stored rollout record.
+ * Without a rollout record, the rollout is treated as old enough to report what is blocking it, but never as past its deadline.
  */
 export function estimateElapsed(observed: Observed): ElapsedTimes {
   const { capiCluster, now } = observed;

@@ -22,7 +22,7 @@ export function hasRunRevision(
 }
 
 /**
- * Returns the history with a new gap if the control plane loses its last finished revision while a later rollout is open, for example in a
+ * Returns the rollout record with a new gap if the control plane loses its last finished revision while a later rollout is open, for example in a
  * suspended HelmRelease. The open rollout keeps its phase, so that a canary stays the canary.
  */
 export function withEarlierLoss(facts: ClusterFacts, changes: RolloutEntry[]): RolloutEntry[] {
@@ -73,7 +73,7 @@ export function readsRecentRevision(
   return recent.some(({ hash }) => hash !== NO_POLICY && checkPolicyMounted(controlPlane, hash) === 'reads');
 }
 
-/** Returns the next value of `auditpolicy.dev/seen`, given the updated history. */
+/** Returns the next value of `auditpolicy.dev/seen`, given the updated rollout record. */
 export function advanceSeen(facts: ClusterFacts, changes: readonly RolloutEntry[]): Seen | undefined {
   const { controlPlane, lastSeen } = facts;
   const [last] = changes;
@@ -87,7 +87,7 @@ export function advanceSeen(facts: ClusterFacts, changes: readonly RolloutEntry[
   return controlPlane.reportsPolicy ? undefined : 'readable';
 }
 
-/** A control plane that never had a backend has no gap in its history. It still records nothing until its nodes have the new backend. */
+/** A control plane that never had a backend has no gap in its rollout record. It still records nothing until its nodes have the new backend. */
 export function isBackendPending(facts: ClusterFacts): boolean {
   const { nodes, object, reportsPolicy } = facts.controlPlane;
   if (facts.lastSeen !== 'unlogged' || !facts.record?.isVerified) return false;

@@ -175,7 +175,7 @@ function deadlineHasPassed({ isPastDeadline }: PhaseInput): boolean {
 /** The current state of a cluster's latest rollout. */
 export interface Rollout extends RolloutSignals {
   phase: Phase;
-  /** The updated rollout history, newest first. */
+  /** The updated rollout record, newest first. */
   changes: readonly RolloutEntry[];
   isVerified: boolean;
   seen?: Seen | undefined;
@@ -214,8 +214,8 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
   const timeLeftMs = nodes === 'obstructed' ? settings.rollDeadlineMs - obstructedMs : deadlineMs - rolloutMs;
   const isPastDeadline = timeLeftMs <= 0;
   const phase = choosePhase({ spec, nodes, flux, facts, record, isPastDeadline });
-  const history = updateHistory(record, phase, now);
-  const changes = withEarlierLoss(facts, history);
+  const entries = updateEntries(record, phase, now);
+  const changes = withEarlierLoss(facts, entries);
   // Once another writer's values have taken effect, they are treated as the latest rollout.
   const isReplaced = record.isDisplaced && areOtherValuesInEffect(facts);
   if (isReplaced) changes.unshift({ hash: facts.valuesHash, phase: 'applied', sinceMs: now });
@@ -231,25 +231,25 @@ export function evaluateRollout(facts: ClusterFacts, settings: PlanSettings): Ro
     isVerified,
     seen: advanceSeen(facts, changes),
     isRecordOutdated:
-      isReplaced || changes !== history || phase !== record.phase || isVerified !== record.isVerified,
+      isReplaced || changes !== entries || phase !== record.phase || isVerified !== record.isVerified,
     isInconclusive: isUnread || (spec === 'other' && flux === 'settling'),
     deadlineMs,
   };
   return Object.assign(rollout, { requeueAfterMs: chooseRequeueMs(facts, rollout, timeLeftMs, settings) });
 }
 
-/** A new phase replaces the newest entry, except that the loss of a revision and its return stay in the history. */
-function updateHistory(
+/** A new phase replaces the newest entry, except that the loss of a revision and its return stay in the record. */
+function updateEntries(
   { earlier, hash, phase, sinceMs }: RolloutRecord,
   next: Phase,
   now: number,
 ): RolloutEntry[] {
-  const history = [{ hash, phase, sinceMs }, ...earlier];
-  if (next === phase) return history;
-  const wasLost = wasLostAfterRollout(history);
+  const entries = [{ hash, phase, sinceMs }, ...earlier];
+  if (next === phase) return entries;
+  const wasLost = wasLostAfterRollout(entries);
   const isLoss = next === 'notConsumed' && (isFinished(phase) || wasLost);
   const isReturn = phase === 'notConsumed' && wasLost;
-  return [{ hash, phase: next, sinceMs: now }, ...(isLoss || isReturn ? history : earlier)];
+  return [{ hash, phase: next, sinceMs: now }, ...(isLoss || isReturn ? entries : earlier)];
 }
 
 function areOtherValuesInEffect({ controlPlane, elapsed, target }: ClusterFacts): boolean {

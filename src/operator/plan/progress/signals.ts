@@ -119,7 +119,7 @@ function mayHaveBeenBroken(
   { earlier: [previous], stateBefore }: RolloutRecord,
 ): boolean {
   if (previous !== undefined) return stateBefore === 'unhealthy' || !isFinished(previous.phase);
-  // If `release` is missing, the rollout state was rebuilt after the ConfigMap was lost, so the earlier history is unknown.
+  // If `release` is missing, the rollout state was rebuilt after the ConfigMap was lost, so the earlier rollout record is unknown.
   return stateBefore === 'unhealthy' || configMap?.release === undefined;
 }
 

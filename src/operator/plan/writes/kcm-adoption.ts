@@ -19,8 +19,8 @@ export function planAdoption(cluster: Assessment): Decision | undefined {
   const assigned = target?.kcm?.assigned;
   if (assigned === undefined || configMap === undefined) return undefined;
   const { hash, sha256, yaml } = assigned;
-  const history = findHistoryToAdopt(cluster, configMap, hash);
-  if (history === undefined) return undefined;
+  const entries = findEntriesToAdopt(cluster, configMap, hash);
+  if (entries === undefined) return undefined;
   return {
     actions: [
       { type: 'KeepRevision', sha256, yaml },
@@ -33,9 +33,9 @@ export function planAdoption(cluster: Assessment): Decision | undefined {
         ...(cluster.report?.seen && { seen: cluster.report.seen }),
         policy: deployment.assignment?.name ?? '',
         unassigned: hash,
-        ...(history[0]?.hash === hash
-          ? continueHistory(cluster, history)
-          : extendHistory(cluster, history, hash)),
+        ...(entries[0]?.hash === hash
+          ? continueRecord(cluster, entries)
+          : extendRecord(cluster, entries, hash)),
       },
     ],
     step: 'adopt',
@@ -45,7 +45,7 @@ export function planAdoption(cluster: Assessment): Decision | undefined {
 }
 
 /** Returns undefined if the ConfigMap's record already accounts for the policy. */
-function findHistoryToAdopt(
+function findEntriesToAdopt(
   { isSoleManager, report, target }: Assessment,
   { before, changes }: PolicyConfigMap,
   hash: string,
@@ -63,13 +63,13 @@ function findHistoryToAdopt(
 }
 
 /** Builds the record for a policy whose rollout the operator has observed. */
-function continueHistory(cluster: Assessment, changes: readonly RolloutEntry[]): RecordUpdate {
+function continueRecord(cluster: Assessment, changes: readonly RolloutEntry[]): RecordUpdate {
   const stateBefore = inferHealth(cluster, changes[1]);
   return { changes, isVerified: isStillVerified(cluster), stateBefore };
 }
 
 /** Builds the record for a policy whose rollout the operator has missed. */
-function extendHistory(cluster: Assessment, earlier: readonly RolloutEntry[], hash: string): RecordUpdate {
+function extendRecord(cluster: Assessment, earlier: readonly RolloutEntry[], hash: string): RecordUpdate {
   const changes = [{ hash, phase: 'rolling', sinceMs: cluster.now } as const, ...earlier];
   const inferred = inferHealth(cluster, earlier[0]);
   // A problem may come from another change that the operator has missed too.

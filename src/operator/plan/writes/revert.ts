@@ -32,7 +32,7 @@ function isRevertSafe(
 ): boolean {
   const { configMap, deployment, ownership, rollout } = cluster;
   if (deployment.dryRun || ownership !== 'ours' || isDisplaced) return false;
-  // Without `release`, the rollout history may have been lost, so an empty history does not prove that the cluster had no policy.
+  // Without `release`, the rollout record may have been lost, so an empty rollout record does not prove that the cluster had no policy.
   const isPreviousGood = previous ? isFinished(previous.phase) : configMap?.release !== undefined;
   return stateBefore !== 'new' && isPreviousGood && rollout.spec === 'other';
 }
@@ -43,7 +43,7 @@ function planRevertWrites(cluster: Assessment, { earlier, hash }: RolloutRecord)
   const withoutPolicy = controlPlane.reportsPolicy ? 'done' : 'applied';
   const previous: RolloutEntry = earlier[0] ?? { hash: NO_POLICY, phase: withoutPolicy, sinceMs: now };
   if (!canDeliver(cluster, previous.hash)) return undefined;
-  // Keep the reverted entry in the rollout history, in case the process is killed before it updates the Helm values.
+  // Keep the reverted entry in the rollout record, in case the process is killed before it updates the Helm values.
   const changes = [previous, { hash, phase: 'stuck', sinceMs: now } as const, ...earlier];
   const record = { ...withReleaseSnapshot(cluster, changes), isVerified: previous.phase === 'done' };
   if (previous.hash === NO_POLICY)

@@ -1,6 +1,6 @@
 import { joinSentences } from '../../../../text/format.ts';
 import { isFinished } from '../../objects/changes.ts';
-import { clusterIsBroken } from '../../order/broken.ts';
+import { mayBeBrokenByPolicy } from '../../order/broken.ts';
 import type { Assessment } from '../../progress/assess.ts';
 import { isTestBlocked } from '../../waits.ts';
 import { FORCE_RISK, formatChangeNowCommand } from './commands.ts';
@@ -25,7 +25,7 @@ export function suggestForcedFix(cluster: Assessment, hash: string): string | un
 }
 
 function awaitsTest(cluster: Assessment): boolean {
-  return cluster.fleet?.isTestedElsewhere === true && clusterIsBroken(cluster);
+  return cluster.fleet?.isTestedElsewhere === true && mayBeBrokenByPolicy(cluster);
 }
 
 function isTestRunning({ fleet }: Assessment): boolean {

@@ -70,11 +70,11 @@ export function planReport(observed: Observed, settings: PlanSettings, unreadabl
   ]);
 }
 
-/** Plans the write that gives a report these fields, this history and these conditions. */
+/** Plans the write that gives a report these fields, this record and these conditions. */
 export function planReportWrite(
   cluster: Assessment,
   facts: JsonObject,
-  history: RolloutHistory,
+  record: ReportRecord,
   [agreement, rollout, own]: readonly [ConditionContent, ConditionContent, ConditionContent?],
 ): ReportPlan {
   const { deployment, now, report: before } = cluster;
@@ -82,7 +82,7 @@ export function planReportWrite(
   const [agrees, rolledOut] = [toNext(agreement), toNext(rollout)];
   const conditions = [agrees, rolledOut, ...(own ? splitCondition(toNext(own)) : [])];
   const isUpdated = rollout.reason === 'Succeeded' || rollout.reason === 'Unconfirmed';
-  const annotations = formatRecord({ ...history, isDown: isUpdated && cluster.controlPlane.isApiServerDown });
+  const annotations = formatRecord({ ...record, isDown: isUpdated && cluster.controlPlane.isApiServerDown });
   if (
     before &&
     isUpToDate(before, cluster, facts, conditions) &&
@@ -114,14 +114,14 @@ function isRemovalRecent({ target, now, rollout, settings }: Assessment): boolea
   return last.phase !== 'done' || now < last.sinceMs + settings.configMapRetentionMs;
 }
 
-export type RolloutHistory = Pick<ClusterAuditReport, 'changes' | 'isDown' | 'seen' | 'verified'>;
+export type ReportRecord = Pick<ClusterAuditReport, 'changes' | 'isDown' | 'seen' | 'verified'>;
 
-function findRecord({ target, rollout }: Assessment): RolloutHistory {
+function findRecord({ target, rollout }: Assessment): ReportRecord {
   return { changes: rollout.changes, seen: rollout.seen, verified: rollout.isVerified ? target : undefined };
 }
 
 /** Formats the rollout state as annotations. In a merge patch, null removes an annotation. */
-function formatRecord({ changes, isDown, seen, verified }: RolloutHistory): JsonObject {
+function formatRecord({ changes, isDown, seen, verified }: ReportRecord): JsonObject {
   return {
     [ANNOTATION_CHANGES]: formatRolloutEntries(changes) || null,
     [ANNOTATION_SEEN]: seen ?? null,

@@ -7,7 +7,7 @@ import { assessCluster, type Assessment } from '../../progress/assess.ts';
 import { describeUnreadableSource } from '../cluster/messages.ts';
 import { needsUser } from '../policy/policy-rollout.ts';
 import { evaluateReport } from './audit-report-verdict.ts';
-import { buildStatusFields, planReportWrite, type ReportPlan, type RolloutHistory } from './audit-report.ts';
+import { buildStatusFields, planReportWrite, type ReportPlan, type ReportRecord } from './audit-report.ts';
 import { evaluateObservedRollout } from './rolled-out.ts';
 
 /**
@@ -33,15 +33,15 @@ export function planRolloutReport(
     settings,
   );
   const fields = buildStatusFields({ ...cluster, ...written }, reason !== 'PolicyUnfit');
-  return planReportWrite(cluster, fields, copyHistory(cluster), [
+  return planReportWrite(cluster, fields, copyRecord(cluster), [
     evaluateReport(assigned).condition,
     withSourceProblem(cluster, toRolledOut(cluster, own)),
     { ...own, ...(wait && { wait }), ...(facts && { facts }) },
   ]);
 }
 
-/** Tenants cannot read the record on the ConfigMap. The copy also carries the history over when the cluster opts out. */
-function copyHistory({ configMap, deletion, record, report, target }: Assessment): RolloutHistory {
+/** Tenants cannot read the record on the ConfigMap. The copy also carries the record over when the cluster opts out. */
+function copyRecord({ configMap, deletion, record, report, target }: Assessment): ReportRecord {
   if (!configMap?.changes.length || record === undefined || (target ?? deletion) === undefined)
     return report ?? { changes: [], verified: undefined };
   const verified = record.isVerified ? target : undefined;

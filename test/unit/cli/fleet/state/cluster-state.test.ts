@@ -1,5 +1,5 @@
 import { estimateElapsed } from '../../../../../src/operator/plan/progress/elapsed.ts';
-import { evaluateClusterState } from '../../../../../src/cli/fleet/state/cluster-state.ts';
+import { evaluateClusterState } from '../../../../../src/cli/fleet/state/evaluate-cluster.ts';
 import { deriveReportedState } from '../../../../../src/cli/fleet/state/report-source.ts';
 import { readClusterAuditReport } from '../../../../../src/operator/plan/objects/audit-report.ts';
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';

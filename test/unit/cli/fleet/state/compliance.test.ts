@@ -1,6 +1,7 @@
 import { withHistory } from '../../../../support/coverage.ts';
 import { checkMinimum } from '../../../../../src/analysis/minimum/search.ts';
-import { evaluateClusterState, type ClusterState } from '../../../../../src/cli/fleet/state/cluster-state.ts';
+import type { ClusterState } from '../../../../../src/cli/fleet/state/cluster-state.ts';
+import { evaluateClusterState } from '../../../../../src/cli/fleet/state/evaluate-cluster.ts';
 import { buildCoverage } from '../../../../../src/cli/fleet/audit-coverage/coverage.ts';
 import { formatCoverage } from '../../../../../src/cli/fleet/audit-coverage/terminal.ts';
 import { evaluateRequirements, summarizeCompliance } from '../../../../../src/cli/fleet/state/compliance.ts';

@@ -1,6 +1,6 @@
 import { listColumns } from '../../../../../src/cli/commands/status/columns.ts';
-import { evaluateClusterState } from '../../../../../src/cli/fleet/state/cluster-state.ts';
-import { findRunningRevision } from '../../../../../src/cli/fleet/state/running-revision.ts';
+import { evaluateClusterState } from '../../../../../src/cli/fleet/state/evaluate-cluster.ts';
+import { toRunningRevision } from '../../../../../src/cli/fleet/state/running-revision.ts';
 import { parseRolloutEntries } from '../../../../../src/operator/plan/objects/changes.ts';
 import { settings, steady } from '../../../operator/plan/fixtures.ts';
 
@@ -21,7 +21,7 @@ test.each([
   ['a cluster that never had a policy', [], 'observable', '-'],
 ])('shows the RUNNING column for %s', (_, entries, nodes, cell) => {
   const changes = parseRolloutEntries(entries.map((entry) => `${entry}/2026-11-01T11:55:00Z`).join(' '));
-  const running = findRunningRevision(changes, {
+  const running = toRunningRevision(changes, {
     isVerified: nodes === 'verified',
     areNodesObservable: nodes !== 'hidden',
   });
