@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { quoteShellWord } from '../../src/text/escape.ts';
 import { fetchUpstreamCrds } from '../control-plane/crds.ts';
@@ -39,7 +40,7 @@ export async function startFleet() {
     },
     async shell(command: string) {
       const { code, out } = await reader.run(command);
-      expect({ code, out }).toEqual({ code: 0, out });
+      assert.equal(code, 0, out);
       return out;
     },
   };
