@@ -125,7 +125,7 @@ export const PASSAGES: Readonly<Record<string, readonly Passage[]>> = {
       before:
         'This puts a standalone executable and its completion into `~/.local/bin`, so the plugin needs neither the clone nor Node.js. For another folder, append `-- FOLDER`. Only Linux is tested, and needs the system package `libatomic1` or `libatomic`. You can copy the executable to machines of the same platform, or [build an npm package](../CONTRIBUTING.md#install-from-an-npm-package) for any other.',
       after:
-        'This installs the plugin and its completion. Without Node.js, download the executable from [the release](<url>/releases/tag/v<version>), and put it on your PATH as `kubectl-audit_policy`. Only Linux is tested, and needs the system package `libatomic1` or `libatomic`.',
+        'This installs the plugin and its completion. The examples that the guides use are then in `$(npm root -g)/audit-policy-operator/examples`. Without Node.js, download the executable from [the release](<url>/releases/tag/v<version>), and put it on your PATH as `kubectl-audit_policy`. Only Linux is tested, and needs the system package `libatomic1` or `libatomic`.',
     },
     {
       before: `No image is published yet, so build one and push it to your registry. In \`--platform\`, list the platforms of the management cluster and of all control-plane nodes, which run the shipper. This command is untested:

@@ -69,10 +69,10 @@ test('the package has no dependencies', () => {
   expect(installed).toEqual(['audit-policy-operator']);
 });
 
-test('the package includes the examples for single clusters', () => {
-  const packed = join(home, 'node_modules/audit-policy-operator/examples/hosts');
+test('the package includes every example', () => {
+  const packed = join(home, 'node_modules/audit-policy-operator/examples');
   const list = (folder: string) => readdirSync(folder, { recursive: true }).sort();
-  expect(list(packed)).toEqual(list('examples/hosts'));
+  expect(list(packed)).toEqual(list('examples'));
 });
 
 test('the package does not have any scripts that npm 12 would block with a warning', () => {
