@@ -195,7 +195,9 @@ test('the operator deploys, edits, repairs and clears a policy with the permissi
   await api.mergePatch(helmReleases(objects.namespace, 'c'), { spec: { suspend: false } });
   // The operator sends list requests to an API server without WatchList.
   await flux.stop();
-  await controlPlane.restartApiserver({ extraArgs: ['--feature-gates=WatchList=false'] });
+  // Kubernetes 1.38 locks this feature gate.
+  const extraArgs = ['--emulated-version=1.37', '--feature-gates=WatchList=false'];
+  await controlPlane.restartApiserver({ extraArgs });
   flux = startFlux();
   await startOperator();
   await eventually(async () => expect(await content()).toContain('RequestResponse'));

@@ -26,12 +26,6 @@ import {
   type WrittenEvent,
 } from '../../support/audit-log/written.ts';
 
-/**
- * Steps whose last event kube-apiserver cannot write at level Request or above. The event would contain the patch, which is not JSON, so
- * the event is lost ("Error in audit plugin"). A recording with bodies never has this event, and a Metadata recording always does.
- */
-const LOST_WITH_BODIES = ['JSON patch that is no JSON: 400'];
-
 const NO_OBJECT = {
   namespace: '',
   apiGroup: '',
@@ -73,10 +67,8 @@ test('every step of the recording has the expected status, stages and events', (
   const answered = new Set(
     events.filter(({ event }) => event.stage !== 'RequestReceived').map(({ event }) => event.userAgent),
   );
-  expect(events.filter(({ event }) => !answered.has(event.userAgent)).map(getStepTitle)).toEqual(
-    LOST_WITH_BODIES,
-  );
-  expect(unwritten).toBe(LOST_WITH_BODIES.length);
+  expect(events.filter(({ event }) => !answered.has(event.userAgent)).map(getStepTitle)).toEqual([]);
+  expect(unwritten).toBe(0);
 });
 
 test('parsing each audit event yields the request that kube-apiserver evaluated the audit rules against', () => {
@@ -121,40 +113,36 @@ test('the body of a streaming or non-resource request is not recorded at any aud
 test.each(recorded)('%s: the simulation matches a real kube-apiserver event for event', async (_, policy) => {
   const { lines } = await recordDay(policy);
   const real = readWrittenEvents(lines.map(maskLine), policy);
-  const lost = real.filter((event) => isLost(event) && event.event.stage === 'ResponseComplete');
-  const comparable = real.filter((event) => !lost.includes(event));
-
-  expect(lost.map(getStepTitle)).toEqual(findLostEvents(policy));
-  expect(diffEvents(simulateEvents(everything, policy), comparable)).toEqual([]);
-  expect(diffEvents(readWrittenEvents(filterLines(everything, policy), policy), comparable)).toEqual([]);
+  expect(diffEvents(simulateEvents(everything, policy), real)).toEqual([]);
+  expect(diffEvents(readWrittenEvents(filterLines(everything, policy), policy), real)).toEqual([]);
   const simulation = await simulate(policy, everything, EVERYTHING);
-  expect(sumSimulatedVolumes(simulation)).toEqual(sumVolumes(comparable));
+  expect(sumSimulatedVolumes(simulation)).toEqual(sumVolumes(real));
   expect(simulation.policies[0]?.estimated.events).toBe(0);
   expect(countSimulatedRequests(simulation)).toEqual(countLoggedRequests(policy));
   expect(simulation.log).toMatchObject({ duplicates: 0, foreign: 0, recordedWith: { disagreeing: 0 } });
   // This log contains less than the full recording. Simulating other policies on it must still produce no false results.
   for (const other of [BODIES, ENDS]) {
-    const narrow = await simulate(other, withoutLost(lines.map(maskLine)), policy);
-    const truth = sumVolumes(simulateEvents(withoutLost(everything), other));
+    const narrow = await simulate(other, lines.map(maskLine), policy);
+    const truth = sumVolumes(simulateEvents(everything, other));
     expect(findFalseClaims(indexRules(narrow), truth, ['unrecorded', 'stages', 'managed-fields'])).toEqual(
       [],
     );
   }
   // A policy that writes almost nothing would prove nothing.
-  expect(comparable.length).toBeGreaterThan(50);
+  expect(real.length).toBeGreaterThan(50);
 });
 
 describe('on a recording that is missing a stage and most bodies', () => {
   let usual: readonly string[];
   beforeAll(async () => {
     const { lines } = await recordDay(USUAL_RECORDING);
-    usual = withoutLost(lines.map(maskLine));
+    usual = lines.map(maskLine);
   });
 
   test.each([...policies, ['everything', EVERYTHING], ['bodies of some', BODIES]] as [string, AuditPolicy][])(
     '%s: the simulation does not report incorrect results for events or bodies',
     async (_, policy) => {
-      const truth = sumVolumes(simulateEvents(withoutLost(everything), policy));
+      const truth = sumVolumes(simulateEvents(everything, policy));
       const told = indexRules(await simulate(policy, usual, USUAL_RECORDING));
       const untold = indexRules(await simulate(policy, usual));
       expect(findFalseClaims(told, truth)).toEqual([]);
@@ -166,7 +154,7 @@ describe('on a recording that is missing a stage and most bodies', () => {
 
   test('missing bodies are estimated from recorded bodies, to within 5% of the real total size', async () => {
     const rules = indexRules(await simulate(BODIES, usual, USUAL_RECORDING));
-    const truth = sumVolumes(simulateEvents(withoutLost(everything), BODIES));
+    const truth = sumVolumes(simulateEvents(everything, BODIES));
     for (const number of [1, 3]) {
       const { written, estimated, unknown } = rules.get(number)!;
       expect(unknown.map(({ reason }) => reason)).not.toContain('bodies');
@@ -213,10 +201,6 @@ function getStepTitle({ event }: WrittenEvent): string {
   return steps.get(String(event.userAgent))?.title ?? '';
 }
 
-function isLost(event: WrittenEvent): boolean {
-  return LOST_WITH_BODIES.includes(getStepTitle(event));
-}
-
 /** Returns how many requests each rule matches, according to the simulation. */
 function countSimulatedRequests(simulation: Simulation): Record<number, number> {
   const rules = [...indexRules(simulation)].filter(([, { requests }]) => requests > 0);
@@ -232,19 +216,4 @@ function countLoggedRequests(policy: AuditPolicy): Record<number, number> {
   return Object.fromEntries(
     [...byRule].map(([number, of]) => [number, new Set(of.map(({ event }) => event.userAgent)).size]),
   );
-}
-
-function withoutLost(lines: readonly string[]): string[] {
-  const events = readWrittenEvents(lines, EVERYTHING);
-  return lines.filter((_, index) => !isLost(events[index]!));
-}
-
-/** Returns the titles of the lost steps that this policy does write. At Metadata the event has no patch, so it is not lost. */
-function findLostEvents(policy: AuditPolicy): string[] {
-  return readWrittenEvents(everything, policy)
-    .filter(isLost)
-    .filter(({ decision: { level, omitStages } }) => {
-      return level === 'Metadata' && !omitStages.includes('ResponseComplete');
-    })
-    .map(getStepTitle);
 }

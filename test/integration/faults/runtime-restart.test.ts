@@ -93,7 +93,9 @@ describe('a reflector whose API server goes away', () => {
   });
 
   test('the reflector falls back to lists when WatchList is disabled', async () => {
-    await controlPlane.restartApiserver({ extraArgs: ['--feature-gates=WatchList=false'] });
+    // Kubernetes 1.38 locks this feature gate.
+    const extraArgs = ['--emulated-version=1.37', '--feature-gates=WatchList=false'];
+    await controlPlane.restartApiserver({ extraArgs });
     const { failures, reflector, store, synced } = startReflector({
       listWatcher: withPageSize(3, one.client.listWatcher(CONFIG_MAPS, { namespace })),
     });

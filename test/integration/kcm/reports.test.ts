@@ -203,11 +203,11 @@ test('when a cluster switches policy, KCM delivers it and the operator only upda
 });
 
 test('the report has the reason PolicyRefused if KCM writes a policy that kube-apiserver rejects', async () => {
-  await s.fleet.createPolicy('none', []);
-  await s.fleet.setReference('c', 'none');
+  await s.fleet.createPolicy('misspelt', [{ level: 'metadata' }]);
+  await s.fleet.setReference('c', 'misspelt');
   const report = await expectReport('c', 'False', 'PolicyRefused', 'KCM has written hash');
   expect(report.status).not.toHaveProperty('wanted');
-  expect(dig(report, 'status', 'policy')).toEqual({ name: 'none', generation: 1 });
+  expect(dig(report, 'status', 'policy')).toEqual({ name: 'misspelt', generation: 1 });
 });
 
 test('the report states the Kubernetes version if kube-apiserver 1.34 does not support the policy', async () => {

@@ -432,7 +432,7 @@ async function updateScaleAndStatus(day: Day): Promise<void> {
       spec: { clusterIP: '10.0.0.50', ports: [{ port: 80 }], selector: { app: 'web' } },
     }),
   );
-  await day.step('proxy to a service without endpoints: 404', { path: `${CORE}/services/web/proxy/x` });
+  await day.step('proxy to a service without endpoints: 503', { path: `${CORE}/services/web/proxy/x` });
   await day.step(
     'create an event',
     buildCreateCall(`${CORE}/events`, {
