@@ -4,7 +4,8 @@ import { request as httpsRequest } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Daemon } from './daemon.ts';
 
-const POLL_MS = 50;
+/** Each probe costs both sides a TLS handshake, and the API server logs each failed check. */
+const POLL_MS = 250;
 const LOG_LINES = 20;
 
 interface Readiness {

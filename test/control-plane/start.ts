@@ -57,6 +57,8 @@ export interface ControlPlane {
   stop(): Promise<void>;
 }
 
+const versions = new Map<string, Promise<string>>();
+
 /**
  * Starts etcd and kube-apiserver on loopback, and resolves when `/readyz` reports ok.
  *
@@ -65,7 +67,7 @@ export interface ControlPlane {
  */
 export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
   const binaries = await ensureBinaries(options);
-  const version = await readVersion(binaries.kubeApiserver);
+  const version = await versions.getOrInsertComputed(binaries.kubeApiserver, readVersion);
   const dir = options.dataDir === undefined ? await createTempDir() : resolve(options.dataDir);
   await mkdir(dir, { recursive: true });
   const watchdog = startWatchdog(dir, options.dataDir === undefined ? dir : undefined);

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findFreePorts } from '../control-plane/ports.ts';
 import { type Api, ApiError, type KubeObject } from './api.ts';
+import { watchForChanges, type ChangeFlag } from './change-flag.ts';
 import { NAMESPACE, readEnv, RELEASE } from './chart.ts';
 import { asArray, asString, dig } from './json.ts';
 import {
@@ -17,7 +18,15 @@ import { createToken } from './namespace.ts';
 import { type BuiltProgram, Program } from './operator-process.ts';
 
 const FIELD_MANAGER = 'chart-node';
-const JOB = `/apis/batch/v1/namespaces/${NAMESPACE}/jobs/${RELEASE}-check`;
+const JOBS = `/apis/batch/v1/namespaces/${NAMESPACE}/jobs`;
+const JOB = `${JOBS}/${RELEASE}-check`;
+const WATCHED = [
+  deployments(NAMESPACE),
+  JOBS,
+  mutatingWebhookConfigurations(),
+  namespaces(),
+  webhookConfigurations(),
+];
 const REPLICA_SETS = `/apis/apps/v1/namespaces/${NAMESPACE}/replicasets`;
 
 interface Manager {
@@ -25,6 +34,7 @@ interface Manager {
   readonly settings: string;
   readonly process: Program;
   readonly webhookPort: number;
+  isReady?: boolean;
 }
 
 /**
@@ -59,18 +69,26 @@ export class ChartNode {
   }
 
   async #run(intervalMs: number): Promise<void> {
+    const changes = watchForChanges(this.#api, WATCHED, this.#stop.signal);
     while (!this.#stop.signal.aborted) {
       try {
-        await this.#runDeployment();
-        await this.#runJob();
-        await this.#endNamespace();
+        if (changes.isSet) await this.#reconcile(changes);
       } catch (error) {
         // An object may be changed or deleted between two requests. The next round sees it.
         if (!(error instanceof ApiError)) throw error;
+        changes.isSet = true;
       }
       await sleep(intervalMs);
     }
     await this.#manager?.process.stop();
+  }
+
+  async #reconcile(changes: ChangeFlag): Promise<void> {
+    changes.isSet = false;
+    await this.#runDeployment();
+    await this.#runJob();
+    await this.#endNamespace();
+    if (this.#manager && !this.#manager.isReady) changes.isSet = true;
   }
 
   async #runDeployment(): Promise<void> {
@@ -87,9 +105,9 @@ export class ChartNode {
       mutatingWebhookConfigurations(`${RELEASE}-keep-policy`),
     ])
       await this.#routeWebhooks(path, this.#manager.webhookPort);
-    const isReady = this.#manager.process.log('ready').length > 0;
+    this.#manager.isReady ||= this.#manager.process.log('ready').length > 0;
     const { generation } = deployment.metadata;
-    if (isReady && dig(deployment, 'status', 'observedGeneration') !== generation)
+    if (this.#manager.isReady && dig(deployment, 'status', 'observedGeneration') !== generation)
       await this.#reportReady(deployment, replicas);
   }
 

@@ -28,11 +28,15 @@ export type { ControlPlaneKind };
 
 /** Installs the CRDs of the providers' control planes. */
 export async function installControlPlaneCrds(api: Api): Promise<void> {
-  const lock = join(REPO_ROOT, 'test/crds-control-planes.lock');
-  await installCrdFiles(api, [
-    ...(await listYamlFiles('test/crds/control-planes')),
-    ...(await fetchUpstreamCrds(lock)),
+  await Promise.all([
+    installKubeadmCrd(api),
+    installCrdFiles(api, await listYamlFiles('test/crds/control-planes')),
   ]);
+}
+
+/** Installs only the CRD of KubeadmControlPlane. Each other provider's CRD would cost a new API server up to a second. */
+export async function installKubeadmCrd(api: Api): Promise<void> {
+  await installCrdFiles(api, await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-control-planes.lock')));
 }
 
 /** A state that was written to the API server. */

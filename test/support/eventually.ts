@@ -17,6 +17,7 @@ export interface EventuallyOptions {
 export async function eventually<T>(fn: () => Promise<T> | T, options: EventuallyOptions = {}): Promise<T> {
   const { timeoutMs = 45_000 } = options;
   for (let waitedMs = 0; ;) {
+    const startMs = performance.now();
     try {
       return await fn();
     } catch (error) {
@@ -24,6 +25,7 @@ export async function eventually<T>(fn: () => Promise<T> | T, options: Eventuall
     }
     const { intervalMs = Math.min(250, 20 + waitedMs / 5) } = options;
     waitedMs += intervalMs;
-    await sleep(intervalMs);
+    // A slow call is expensive, or the machine is busy. Repeating it sooner would only delay what it waits for.
+    await sleep(intervalMs + Math.min(performance.now() - startMs, 4 * intervalMs));
   }
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Api, ApiError, type KubeObject } from './api.ts';
+import { watchForChanges } from './change-flag.ts';
 import { isSettled, computeNextStatus, type Outcome } from './flux-status.ts';
 import { dig } from './json.ts';
 import { helmReleases } from './kinds.ts';
@@ -94,31 +95,22 @@ function run(
   };
   const path = namespace === undefined ? ALL_NAMESPACES : helmReleases(namespace);
   const pause = () => sleep(intervalMs, undefined, { signal: abort.signal }).catch(() => undefined);
-  // A watch signals whether a poll could find anything, which spares the API server most list requests.
-  let mayHaveWork = true;
-  const watch = async (): Promise<void> => {
-    while (!abort.signal.aborted) {
-      await api.watch(path, () => (mayHaveWork = true), abort.signal);
-      mayHaveWork = true;
-      await pause();
-    }
-  };
+  const changes = watchForChanges(api, [path], abort.signal);
   let lastPoll = Promise.resolve();
   const poll = (): Promise<void> =>
     (lastPoll = lastPoll.then(async () => {
-      mayHaveWork = false;
+      changes.isSet = false;
       for (const release of (await api.list(path)).filter(needsWork)) {
-        mayHaveWork = true;
+        changes.isSet = true;
         if (!skip(release)) await advance(release).catch(ignoreGone);
       }
     }));
   const loop = async (): Promise<void> => {
     while (!abort.signal.aborted) {
-      if (mayHaveWork) await poll();
+      if (changes.isSet) await poll();
       await pause();
     }
   };
-  void watch();
   const done = loop().finally(() => abort.abort());
   // Until stop() is called, nothing awaits this promise. stop() reports the failure.
   done.catch(() => undefined);

@@ -32,7 +32,10 @@ const TIMEOUT_MS = 30_000;
 
 /** Returns an HTTPS client for one server, with kept-alive connections. */
 export function createHttpClient(server: string, ca: string | undefined): HttpClient {
-  const agent = new Agent({ keepAlive: true, maxSockets: 16, secureContext: createSecureContext({ ca }) });
+  const secureContext = createSecureContext({ ca });
+  const agent = new Agent({ keepAlive: true, maxSockets: 16, secureContext });
+  // A stream keeps its connection, so it must not count towards that limit.
+  const streams = new Agent({ secureContext });
   return {
     send: ({ method, path, headers = {}, body }) =>
       new Promise((resolve, reject) => {
@@ -55,13 +58,16 @@ export function createHttpClient(server: string, ca: string | undefined): HttpCl
       }),
     stream: ({ path, headers }, onData, signal) =>
       new Promise((resolve) => {
-        request(new URL(path, server), { agent, headers, signal }, (response) => response.on('data', onData))
+        request(new URL(path, server), { agent: streams, headers, signal }, (response) =>
+          response.on('data', onData),
+        )
           .on('error', () => undefined)
           .on('close', resolve)
           .end();
       }),
     close() {
       agent.destroy();
+      streams.destroy();
     },
   };
 }

@@ -1,10 +1,11 @@
+import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fetchUpstreamCrds } from '../control-plane/crds.ts';
 import { REPO_ROOT } from '../control-plane/paths.ts';
-import type { Api } from './api.ts';
+import { ApiError, type Api } from './api.ts';
 import { eventually } from './eventually.ts';
-import { asString, dig } from './json.ts';
+import { asArray, asString, dig } from './json.ts';
 import { crds } from './kinds.ts';
 import { readDocuments } from './read-documents.ts';
 
@@ -30,37 +31,31 @@ export async function installCrds(api: Api, set: CrdSet = 'standalone'): Promise
   return await installCrdFiles(api, [...files, ...(await fetchUpstreamCrds())]);
 }
 
-/** Installs the CRDs of some YAML files by server-side apply and resolves when all are served. Returns their names. */
+/** Installs or replaces the CRDs of some YAML files, and resolves when all are served. Returns their names. */
 export async function installCrdFiles(api: Api, files: string[]): Promise<string[]> {
   const documents = await Promise.all(files.map(readDocuments));
-  return await Promise.all(
-    documents.flat().map(async (crd) => {
-      const name = asString(dig(crd, 'metadata', 'name'), 'metadata.name');
-      await api.apply(crds(name), crd, {
-        fieldManager: 'install-crds',
-        force: true,
-        fieldValidation: 'Strict',
-      });
-      await eventually(() => assertServed(api, name), { timeoutMs: 60_000, intervalMs: 50 });
-      return name;
-    }),
-  );
+  return await Promise.all(documents.flat().map((crd) => installCrd(api, crd)));
 }
 
-/** A CRD is Established a moment before the API server serves its kind. Only a request proves that. */
-async function assertServed(api: Api, name: string): Promise<void> {
-  const crd = await api.get(crds(name));
-  const conditions = dig(crd, 'status', 'conditions');
-  const isTrue = (type: string): boolean =>
-    Array.isArray(conditions) &&
-    conditions.some((c) => dig(c, 'type') === type && dig(c, 'status') === 'True');
-  if (!isTrue('Established') || !isTrue('NamesAccepted')) throw new Error(`CRD ${name} is not established`);
-  const { group, version, plural } = {
-    group: asString(dig(crd, 'spec', 'group'), 'spec.group'),
-    version: asString(dig(crd, 'spec', 'versions', 0, 'name'), 'spec.versions[0].name'),
-    plural: asString(dig(crd, 'spec', 'names', 'plural'), 'spec.names.plural'),
-  };
-  await api.list(`/apis/${group}/${version}/${plural}`, { limit: 1 });
+async function installCrd(api: Api, crd: Record<string, unknown>): Promise<string> {
+  const read = (...path: (string | number)[]) => asString(dig(crd, ...path), path.join('.'));
+  const name = read('metadata', 'name');
+  const options = { fieldManager: 'install-crds', fieldValidation: 'Strict' } as const;
+  // A create costs the API server much less, because it parses the body of an apply as YAML.
+  await api.create(crds(), crd, options).catch((error: unknown) => {
+    if (!(error instanceof ApiError && error.status === 409)) throw error;
+    return api.apply(crds(name), crd, { ...options, force: true });
+  });
+  // A CRD is Established a moment before the API server serves its kind. Only a request proves that.
+  const collection = `/apis/${read('spec', 'group')}/${read('spec', 'versions', 0, 'name')}/${read('spec', 'names', 'plural')}`;
+  await eventually(() => api.list(collection, { limit: 1 }), { timeoutMs: 60_000 });
+  await eventually(async () => {
+    const conditions = asArray(dig(await api.get(crds(name)), 'status', 'conditions'), 'conditions');
+    assert.ok(
+      conditions.some((each) => dig(each, 'type') === 'Established' && dig(each, 'status') === 'True'),
+    );
+  });
+  return name;
 }
 
 export async function listYamlFiles(folder: string): Promise<string[]> {

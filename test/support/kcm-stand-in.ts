@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
 import { type Api, ApiError, type KubeObject } from './api.ts';
+import { watchForChanges, type ChangeFlag } from './change-flag.ts';
 import { asRecord, dig, isRecord } from './json.ts';
 import { foldReady, setCondition, summarizeCluster, type KcmCondition } from './kcm-conditions.ts';
 import { distributePolicies } from './kcm-distribution.ts';
@@ -50,6 +51,7 @@ export interface RunningKcm {
 
 /** The name of KCM's binary, and so its field manager. */
 const KCM_MANAGER = 'manager';
+const WATCHED = [clusterDeployments, helmReleases, auditPolicies, capiClusters];
 const AUDIT_CONDITION = 'ClusterAuditPolicyReady';
 const MANAGED = { 'k0rdent.mirantis.com/managed': 'true' };
 const COMPONENT = { 'k0rdent.mirantis.com/component': 'kcm' };
@@ -58,7 +60,7 @@ const FINALIZER = 'k0rdent.mirantis.com/cluster-deployment';
 export function startKcm(api: Api, options: KcmOptions): RunningKcm {
   const kcm = new Kcm(api, options);
   const abort = new AbortController();
-  const done = kcm.run(abort.signal);
+  const done = kcm.run(abort.signal).finally(() => abort.abort());
   // A test that fails before it calls stop() must report its own error, not this one.
   done.catch(() => undefined);
   return {
@@ -93,20 +95,24 @@ class Kcm {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { intervalMs } = this.#options;
+    const { distributed, intervalMs, namespace } = this.#options;
+    const changes = watchForChanges(
+      this.#api,
+      WATCHED.map((kind) => kind(namespace)),
+      signal,
+    );
     while (!signal.aborted) {
-      await this.#look();
+      if (distributed) await distributePolicies(this.#api, namespace, distributed());
+      if (changes.isSet) await this.#look(changes);
       await sleep(intervalMs);
     }
   }
 
-  async #look(): Promise<void> {
-    const { distributed, namespace } = this.#options;
-    if (distributed) await distributePolicies(this.#api, namespace, distributed());
+  async #look(changes: ChangeFlag): Promise<void> {
+    const { namespace } = this.#options;
+    changes.isSet = false;
     const [deployments = [], releases = [], policies = [], clusters = []] = await Promise.all(
-      [clusterDeployments, helmReleases, auditPolicies, capiClusters].map((kind) =>
-        this.#api.list(kind(namespace)),
-      ),
+      WATCHED.map((kind) => this.#api.list(kind(namespace))),
     );
     for (const deployment of deployments) {
       const { name } = deployment.metadata;
@@ -121,6 +127,7 @@ class Kcm {
       const state = JSON.stringify([versions, cluster?.metadata.uid, cluster && summarizeCluster(cluster)]);
       if (this.#seen.get(name) === state) continue;
       if (await isDone(this.#turn(name, cluster))) this.#seen.set(name, state);
+      else changes.isSet = true;
     }
   }
 

@@ -8,6 +8,7 @@ import { REPO_ROOT } from '../control-plane/paths.ts';
 import { ensureTools } from '../tools/build.ts';
 import { parseShownCommands } from './shown-commands.ts';
 import { eventually } from './eventually.ts';
+import { GO_SETTINGS } from './go-settings.ts';
 import { endWithThisProcess } from '../control-plane/daemon.ts';
 
 export interface Answer {
@@ -70,7 +71,13 @@ export class Reader {
     const child = spawn('bash', ['-euo', 'pipefail', '-c', text], {
       cwd: REPO_ROOT,
       detached: true,
-      env: { HOME: this.#home, KUBECONFIG: this.#kubeconfig, PATH },
+      env: {
+        HOME: this.#home,
+        KUBECONFIG: this.#kubeconfig,
+        NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+        PATH,
+        ...GO_SETTINGS,
+      },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     endWithThisProcess(child);

@@ -18,9 +18,15 @@ export async function runHelm(
   program: 'helm' | 'helm3' = 'helm',
 ): Promise<string> {
   const helm = (await ensureTools())[program];
+  // Helm 4 would download and parse OpenAPI documents for a second, only to learn that the API server validates the fields.
+  const isValidatedByServer =
+    program === 'helm' && ['install', 'template', 'upgrade'].includes(args[0] ?? '');
+  const flags = isValidatedByServer ? ['--disable-openapi-validation'] : [];
   const home = await mkdtemp(join(tmpdir(), 'audit-policy-helm-'));
   try {
-    const { stdout } = await run(helm, args, { env: { HOME: home, KUBECONFIG: kubeconfig, ...GO_SETTINGS } });
+    const { stdout } = await run(helm, [...args, ...flags], {
+      env: { HOME: home, KUBECONFIG: kubeconfig, ...GO_SETTINGS },
+    });
     return stdout;
   } finally {
     await rm(home, { recursive: true, force: true });

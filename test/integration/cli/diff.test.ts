@@ -2,7 +2,7 @@ import { LiveObjects } from '../../../src/cli/fleet/forecast/live-objects.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig } from '../../support/api.ts';
 import { parseOutput, parseTable, runOn } from '../../support/cli.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../../support/control-planes.ts';
+import { ControlPlanes, installKubeadmCrd } from '../../support/control-planes.ts';
 import { FaultProxy } from '../../support/fault-proxy/index.ts';
 import { deploymentManifest } from '../../support/fleet.ts';
 import { installCrds } from '../../support/install-crds.ts';
@@ -23,7 +23,7 @@ beforeAll(async () => {
   server = await startControlPlane();
   const api = await apiFromKubeconfig(server.kubeconfig);
   await installCrds(api);
-  await installControlPlaneCrds(api);
+  await installKubeadmCrd(api);
   s = await Scenario.start('cli-diff', { kubeconfig: server.kubeconfig }, api);
   other = await createNamespace(s.api, 'cli-diff-other');
   await s.fleet.createPolicy('p');

@@ -3,7 +3,7 @@ import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../../support/api.ts';
 import { parseOutput, parseTable, runOn } from '../../support/cli.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../../support/control-planes.ts';
+import { ControlPlanes, installKubeadmCrd } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { FaultProxy } from '../../support/fault-proxy/index.ts';
 import {
@@ -39,7 +39,7 @@ beforeAll(async () => {
   api = await apiFromKubeconfig(controlPlane.kubeconfig);
   await Promise.all([
     installCrds(api, 'kcm'),
-    installControlPlaneCrds(api),
+    installKubeadmCrd(api),
     installCrdFiles(api, [join(REPO_ROOT, 'config/crd/auditpolicy.dev_clusterauditreports.yaml')]),
   ]);
   proxy = await FaultProxy.start(controlPlane.kubeconfig);

@@ -4,7 +4,7 @@ import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig } from '../../support/api.ts';
 import { parseTable, runOn } from '../../support/cli.ts';
-import { installControlPlaneCrds, type ControlPlanes } from '../../support/control-planes.ts';
+import { installKubeadmCrd, type ControlPlanes } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../../support/fleet.ts';
 import { installCrdFiles, installCrds } from '../../support/install-crds.ts';
@@ -36,7 +36,7 @@ beforeAll(async () => {
   const api = await apiFromKubeconfig(kubeconfig);
   await Promise.all([
     installCrds(api, 'kcm'),
-    installControlPlaneCrds(api),
+    installKubeadmCrd(api),
     installCrdFiles(api, [join(REPO_ROOT, 'config/crd/auditpolicy.dev_clusterauditreports.yaml')]),
     api.create(namespaces(), { metadata: { name: 'fleet' } }),
   ]);

@@ -5,7 +5,7 @@ import { startControlPlane, type ControlPlane } from '../../control-plane/start.
 import { apiFromKubeconfig } from '../../support/api.ts';
 import { parseManifests } from '../../support/chart.ts';
 import { parseOutput, parseTable, runOn } from '../../support/cli.ts';
-import { installControlPlaneCrds } from '../../support/control-planes.ts';
+import { installKubeadmCrd } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import {
   deploymentManifest,
@@ -63,7 +63,7 @@ beforeAll(async () => {
   const api = await apiFromKubeconfig(controlPlane.kubeconfig);
   await Promise.all([
     installCrds(api, 'kcm'),
-    installControlPlaneCrds(api),
+    installKubeadmCrd(api),
     installRbac(api),
     installCrdFiles(api, [join(REPO_ROOT, 'config/crd/auditpolicy.dev_clusterauditreports.yaml')]),
     api.create(namespaces(), { metadata: { name: 'fleet' } }),

@@ -7,7 +7,7 @@ import { type ControlPlane, startControlPlane } from '../../control-plane/start.
 import { type Api, apiFromKubeconfig } from '../../support/api.ts';
 import { NAMESPACE, RELEASE } from '../../support/chart.ts';
 import { ChartNode } from '../../support/chart-node.ts';
-import { installControlPlaneCrds } from '../../support/control-planes.ts';
+import { installKubeadmCrd } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, policyManifest, releaseManifest } from '../../support/fleet.ts';
 import { createFluxStandIn, type RunningStandIn } from '../../support/flux-stand-in.ts';
@@ -103,7 +103,7 @@ async function withEmptyServer(work: (user: Reader, admin: Api) => Promise<void>
 
 async function installClusterApi(admin: Api): Promise<void> {
   await installCrdFiles(admin, (await fetchUpstreamCrds()).slice(1));
-  await installControlPlaneCrds(admin);
+  await installKubeadmCrd(admin);
 }
 
 test('the command for injection works without Flux', () =>

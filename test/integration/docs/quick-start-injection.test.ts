@@ -7,7 +7,7 @@ import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../../support/api.ts';
 import { ChartNode } from '../../support/chart-node.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../../support/control-planes.ts';
+import { ControlPlanes, installKubeadmCrd } from '../../support/control-planes.ts';
 import { buildControlPlane, kubeadmControlPlanes } from '../../support/injection-server.ts';
 import { installCrdFiles } from '../../support/install-crds.ts';
 import { capiClusters, namespaces } from '../../support/kinds.ts';
@@ -67,7 +67,7 @@ beforeAll(async () => {
   api = await apiFromKubeconfig(server.kubeconfig);
   await installCrdFiles(api, (await fetchUpstreamCrds()).slice(1));
   await installCrdFiles(api, await fetchUpstreamCrds(join(REPO_ROOT, 'test/crds-shipping.lock')));
-  await installControlPlaneCrds(api);
+  await installKubeadmCrd(api);
   node = new ChartNode(api, program, 500);
   reader = await Reader.start(server.kubeconfig);
   await createCluster('fleet', 'staging');

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig } from '../../support/api.ts';
-import { installControlPlaneCrds } from '../../support/control-planes.ts';
+import { installKubeadmCrd } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deploymentManifest, METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../../support/fleet.ts';
 import { evaluateHealth } from '../../support/flux-health.ts';
@@ -50,7 +50,7 @@ describe('alongside KCM', () => {
     const api = await apiFromKubeconfig(controlPlane.kubeconfig);
     await Promise.all([
       installCrds(api, 'kcm'),
-      installControlPlaneCrds(api),
+      installKubeadmCrd(api),
       installRbac(api),
       installCrdFiles(api, [join(REPO_ROOT, 'config/crd/auditpolicy.dev_clusterauditreports.yaml')]),
     ]);

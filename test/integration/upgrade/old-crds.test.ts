@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../../support/api.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../../support/control-planes.ts';
+import { ControlPlanes, installKubeadmCrd } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { fleet } from '../../support/fleet.ts';
 import { createFluxStandIn } from '../../support/flux-stand-in.ts';
@@ -26,7 +26,7 @@ describe.each<CrdSet>(['standalone', 'kcm'])('with the CRD set %s', (set) => {
   beforeAll(async () => {
     controlPlane = await startControlPlane();
     api = await apiFromKubeconfig(controlPlane.kubeconfig);
-    await Promise.all([installCrds(api, set), installControlPlaneCrds(api)]);
+    await Promise.all([installCrds(api, set), installKubeadmCrd(api)]);
   });
   afterAll(async () => {
     api.close();

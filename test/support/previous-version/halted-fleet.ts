@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { REPO_ROOT } from '../../control-plane/paths.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
 import { apiFromKubeconfig, type Api } from '../api.ts';
-import { ControlPlanes, installControlPlaneCrds } from '../control-planes.ts';
+import { ControlPlanes, installKubeadmCrd } from '../control-planes.ts';
 import { eventually } from '../eventually.ts';
 import { deploymentManifest, DISPOSABLE_LOG, fleet, METADATA_RULES, REQUEST_RULES } from '../fleet.ts';
 import { createFluxStandIn } from '../flux-stand-in.ts';
@@ -169,7 +169,7 @@ async function startServer(path: 'flux' | 'kcm'): Promise<{ admin: Api; server: 
   const admin = await apiFromKubeconfig(server.kubeconfig);
   await Promise.all([
     installCrds(admin, path === 'kcm' ? 'kcm' : 'standalone'),
-    installControlPlaneCrds(admin),
+    installKubeadmCrd(admin),
     installRbac(admin),
   ]);
   if (path === 'kcm') {
