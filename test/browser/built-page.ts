@@ -1,37 +1,39 @@
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { EditorView } from '@codemirror/view';
 import type { JSHandle, Page } from 'playwright-core';
+import { PAGE_FOLDER } from './global-setup.ts';
 import { type OpenPage, ReportBrowser } from './report-browser.ts';
 
-// Importing this file builds the page and starts a browser for the tests of the importing file.
-export const folder = mkdtempSync(join(tmpdir(), 'audit-policy-page-'));
+/** A temporary folder for the running test file. */
+export let folder: string;
 export let browser: ReportBrowser;
 export let html: string;
 
 /** The pages of the running test. A violation of the Content-Security-Policy on any of them fails the test. */
 const opened: OpenPage[] = [];
 
-beforeAll(async () => {
-  const address = execFileSync(process.execPath, ['tools/build-page.mjs', folder], { encoding: 'utf8' });
-  html = readFileSync(fileURLToPath(address.trim()), 'utf8');
-  browser = await ReportBrowser.start();
-});
-afterEach(async () => {
-  const pages = opened.splice(0);
-  await Promise.all(pages.map(({ page }) => page.context().close()));
-  const violations = pages
-    .flatMap(({ consoleMessages }) => consoleMessages)
-    .filter((text) => /Content.Security.Policy/.test(text));
-  if (violations.length > 0) throw new Error(violations.join('\n'));
-});
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-  return browser.stop();
-});
+/** Starts a browser for the tests of the calling file. */
+export function useBuiltPage(): void {
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'audit-policy-page-'));
+    html = readFileSync(join(PAGE_FOLDER, 'page.html'), 'utf8');
+    browser = await ReportBrowser.start();
+  });
+  afterEach(async () => {
+    const pages = opened.splice(0);
+    await Promise.all(pages.map(({ page }) => page.context().close()));
+    const violations = pages
+      .flatMap(({ consoleMessages }) => consoleMessages)
+      .filter((text) => /Content.Security.Policy/.test(text));
+    if (violations.length > 0) throw new Error(violations.join('\n'));
+  });
+  afterAll(() => {
+    rmSync(folder, { recursive: true, force: true });
+    return browser.stop();
+  });
+}
 
 export const waitUntilIdle = (page: Page) => page.waitForSelector('#main[aria-busy=false]');
 

@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { STANDARD_MINIMUMS } from '../../src/analysis/minimum/standards.ts';
@@ -11,8 +10,6 @@ import {
 } from '../support/coverage.ts';
 import { findBrokenWords, findHidden, findOverflowing, findStructuralFaults } from './probes.ts';
 import { ReportBrowser } from './report-browser.ts';
-
-jest.setTimeout(120_000);
 
 const HEADER = 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n';
 const PCI = STANDARD_MINIMUMS.get('minimum-pci')!;

@@ -1,8 +1,15 @@
-import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
-import { findEditorView, openBuiltPage, readEditor, TYPO, typePolicy, waitUntilIdle } from './built-page.ts';
+import {
+  findEditorView,
+  openBuiltPage,
+  readEditor,
+  TYPO,
+  typePolicy,
+  useBuiltPage,
+  waitUntilIdle,
+} from './built-page.ts';
 
-jest.setTimeout(120_000);
+useBuiltPage();
 
 async function readHoverText(page: Page, selector: string): Promise<string> {
   await page.locator(selector).first().hover();

@@ -1,9 +1,8 @@
-import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
-import { html, openBuiltPage, readEditor, typePolicy, waitUntilIdle } from './built-page.ts';
+import { html, openBuiltPage, readEditor, typePolicy, useBuiltPage, waitUntilIdle } from './built-page.ts';
 import { findClipped } from './probes.ts';
 
-jest.setTimeout(120_000);
+useBuiltPage();
 
 const LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 390, height: 844 };

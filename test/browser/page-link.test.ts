@@ -1,5 +1,4 @@
 import { deflateSync } from 'node:zlib';
-import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { startServer, type TestServer } from '../support/http-server.ts';
 import {
@@ -10,10 +9,11 @@ import {
   readEditor,
   TYPO,
   typePolicy,
+  useBuiltPage,
   waitForPolicy,
 } from './built-page.ts';
 
-jest.setTimeout(120_000);
+useBuiltPage();
 
 let server: TestServer;
 beforeAll(async () => {

@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { generateAuditLog } from '../../bench/simulate/cluster/audit-log.ts';
 import { readPolicyFile } from '../../src/policy/content.ts';
@@ -15,11 +14,12 @@ import {
   readEditor,
   TYPO,
   typePolicy,
+  useBuiltPage,
   waitForPolicy,
 } from './built-page.ts';
 import { findLowContrasts, findStructuralFaults } from './probes.ts';
 
-jest.setTimeout(120_000);
+useBuiltPage();
 
 const LOG = [...generateAuditLog(1)].slice(0, 800).map((line) => `${line}\n`);
 

@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { jest } from '@jest/globals';
 import type { Page } from 'playwright-core';
-import { openBuiltPage, readEditor, waitUntilIdle } from './built-page.ts';
+import { openBuiltPage, readEditor, useBuiltPage, waitUntilIdle } from './built-page.ts';
 
-jest.setTimeout(120_000);
+useBuiltPage();
 
 const BEFORE = readFileSync('examples/reordered/before.yaml', 'utf8');
 const AFTER = readFileSync('examples/reordered/after.yaml', 'utf8');

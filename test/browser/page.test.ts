@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { jest } from '@jest/globals';
 import axe from 'axe-core';
 import { startServer } from '../support/http-server.ts';
 import {
@@ -12,11 +11,12 @@ import {
   readEditor,
   TYPO,
   typePolicy,
+  useBuiltPage,
   waitForPolicy,
 } from './built-page.ts';
 import { findBrokenWords, findLowContrasts, findOverflowing, findStructuralFaults } from './probes.ts';
 
-jest.setTimeout(120_000);
+useBuiltPage();
 
 test('one click fixes a policy inside a ConfigMap, and a ConfigMap without a policy is reported', async () => {
   const { page } = await openBuiltPage();

@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { jest } from '@jest/globals';
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { renderReport } from '../../src/logs/report/report.ts';
@@ -16,8 +15,6 @@ import {
   findHidden,
 } from './probes.ts';
 import { ReportBrowser } from './report-browser.ts';
-
-jest.setTimeout(120_000);
 
 const ABOUT = { program: 'audit-policy-operator 0.1.0', atMs: Date.UTC(2026, 10, 24, 9, 12) };
 const REPORT = renderReport(simulation(), policyTexts(), ABOUT);

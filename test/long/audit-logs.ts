@@ -4,7 +4,7 @@ import { runNode } from './child.ts';
  * Runs test/integration/cli/simulate-real-log.test.ts with all of its policies: `node test/long/audit-logs.ts`. The exit status is 1 when a
  * simulation differs from the log of the API server.
  */
-const jest = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js'];
+const jest = ['node_modules/jest/bin/jest.js'];
 const test = 'test/integration/cli/simulate-real-log.test.ts';
 const status = await runNode([...jest, '--selectProjects', 'integration', '--ci', test], {
   AUDIT_POLICY_TEST_RECORDINGS: 'all',

@@ -31,7 +31,6 @@ export async function runNode(
 
 /** Runs jest with these arguments, without a time limit for a test. @returns the exit status for this process */
 export async function runJest(args: readonly string[], env: Record<string, string> = {}): Promise<number> {
-  const jest = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js'];
-  const common = ['--ci', '--runInBand', '--testTimeout=3600000'];
-  return Number((await runNode([...jest, ...common, ...args], env)) !== 0);
+  const jest = ['node_modules/jest/bin/jest.js', '--ci', '--runInBand', ...args];
+  return Number((await runNode(jest, { AUDIT_POLICY_TEST_TIMEOUT_MS: '3600000', ...env })) !== 0);
 }

@@ -9,7 +9,7 @@ import { runNode } from './child.ts';
 const { values } = parseArgs({
   options: { seed: { type: 'string' }, scripts: { type: 'string', default: '300' } },
 });
-const jest = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js'];
+const jest = ['node_modules/jest/bin/jest.js'];
 const test = 'test/integration/delivery/random-edit-scripts.test.ts';
 const status = await runNode([...jest, '--selectProjects', 'integration', '--ci', test], {
   AUDIT_POLICY_TEST_SCRIPTS: values.scripts,

@@ -3,6 +3,8 @@ import type { Group, StageName, StateRow } from './row.ts';
 import { Stage, type StageOptions } from './stage.ts';
 import { STATES } from './table.ts';
 
+const MAX_CONCURRENT_ROWS = 5;
+
 const withTitles = (rows: readonly StateRow[]) =>
   rows.map((row) => [`${row.id}: ${row.given}`, row] as const);
 
@@ -10,9 +12,17 @@ const withTitles = (rows: readonly StateRow[]) =>
 export function describeStates(groups: readonly Group[], options: StageOptions = {}): void {
   describe.each(groups)('%s', (group) => {
     const rows = STATES.filter((row) => row.group === group && row.stage === undefined);
-    test.concurrent.each(withTitles(rows))('%s', async (_title, row) => {
-      const stage = await Stage.start('states', options);
-      await play(row, stage).finally(() => stage.stop());
+    const runs = new Map<StateRow, Promise<void>>();
+    const start = (row: StateRow) =>
+      runs.getOrInsertComputed(row, async () => {
+        const stage = await Stage.start('states', options);
+        await play(row, stage).finally(() => stage.stop());
+      });
+    afterAll(() => Promise.allSettled(runs.values()));
+    // The runner has no `test.concurrent`, so each test also starts the next rows. Their own tests report their results.
+    test.each(withTitles(rows))('%s', (_title, row) => {
+      void Promise.allSettled(rows.slice(rows.indexOf(row)).slice(0, MAX_CONCURRENT_ROWS).map(start));
+      return start(row);
     });
   });
 }

@@ -6,12 +6,5 @@ interface Shared {
   folder?: string;
 }
 
-declare global {
-  var auditPolicyTestShared: Shared | undefined;
-}
-
-/**
- * Values that the global set-up passes to the global tear-down. They are on globalThis, because jest may load a module
- * again for each of them.
- */
-export const shared: Shared = (globalThis.auditPolicyTestShared ??= {});
+/** Values that the global set-up passes to the global tear-down. */
+export const shared: Shared = {};

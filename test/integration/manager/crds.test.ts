@@ -9,6 +9,7 @@ import { type CrdSet, installCrds } from '../../support/install-crds.ts';
 import { dig } from '../../support/json.ts';
 import { auditPolicies, clusterDeployments, crds, managements } from '../../support/kinds.ts';
 import { createNamespace } from '../../support/namespace.ts';
+import { restoreEnvAfterEach } from '../../support/environment.ts';
 
 const K0RDENT = 'k0rdent.mirantis.com/v1beta1';
 
@@ -285,6 +286,7 @@ describe('the fake CRDs for KCM < 1.10', () => {
   });
 });
 
+restoreEnvAfterEach();
 test('each pinned upstream CRD is fetched, and a file with the wrong checksum is rejected', async () => {
   const paths = await fetchUpstreamCrds();
   const texts = await Promise.all(paths.map((path) => readFile(path, 'utf8')));
@@ -302,8 +304,8 @@ test('each pinned upstream CRD is fetched, and a file with the wrong checksum is
     ['machines', /not generated from the locked file/],
     ['machinehealthchecks', /has sha256 [1-9a-f][0-9a-f]{63}, but test\/crds\.lock asks for 0{64}$/],
   ] as const) {
-    const path = `config/crd/bases/cluster.x-k8s.io_${kind}.yaml`;
-    await writeFile(join(dir, 'lock'), `sigs.k8s.io/cluster-api@v1.13.4 ${path} ${'0'.repeat(64)}\n`);
+    const path = `core/config/crd/bases/cluster.x-k8s.io_${kind}.yaml`;
+    await writeFile(join(dir, 'lock'), `sigs.k8s.io/cluster-api@v1.15.1 ${path} ${'0'.repeat(64)}\n`);
     await expect(fetchUpstreamCrds(join(dir, 'lock'))).rejects.toThrow(message);
   }
   await rm(dir, { recursive: true });

@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import { SHIPPING } from '../../../src/api/shipping.ts';
 import { CONFIG_MAPS, RESOURCE_SETS } from '../../../src/api/kinds.ts';
 import { mergePatch } from '../memory-api.ts';

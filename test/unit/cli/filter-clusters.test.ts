@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { jest } from '@jest/globals';
 import { Search } from '../../../src/logs/search/search.ts';
 import { LINES } from '../../corpus/logs/events.ts';
 import { FLEET_EXPORTS } from '../../corpus/logs/shapes/fleets.ts';

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { jest } from '@jest/globals';
 import * as fc from 'fast-check';
 import { Timeline } from '../../../src/cli/commands/filter/timeline.ts';
 import { Table } from '../../../src/cli/output/table.ts';

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fillCache, fillOnce } from '../../control-plane/cache.ts';
 import { cacheRoot } from '../../control-plane/paths.ts';
+import { restoreEnvAfterEach } from '../../support/environment.ts';
 
 let dir: string;
+restoreEnvAfterEach();
 beforeEach(async () => {
   dir = await mkdtemp(join(tmpdir(), 'fill-once-'));
 });

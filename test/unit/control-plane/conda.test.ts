@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ensureBinaries } from '../../control-plane/build.ts';
 import { cacheRoot } from '../../control-plane/paths.ts';
+import { restoreEnvAfterEach } from '../../support/environment.ts';
 
 const NO_GO = 'go is not on PATH';
 
@@ -10,6 +11,7 @@ let folder: string;
 let lines: string[];
 const log = (line: string): void => void lines.push(line);
 
+restoreEnvAfterEach();
 /** Sets up a machine with an empty cache, without the official archive, and without Go. */
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'audit-policy-conda-'));

@@ -14,9 +14,10 @@ import {
   type Archive,
 } from '../../control-plane/envtest.ts';
 import { startServer, type TestServer } from '../../support/http-server.ts';
+import { restoreEnvAfterEach } from '../../support/environment.ts';
 
 const PLATFORM = `${process.platform}-${process.arch === 'x64' ? 'amd64' : process.arch}`;
-const FILE = `envtest-v1.36.2-${PLATFORM}.tar.gz`;
+const FILE = `envtest-v1.38.0-${PLATFORM}.tar.gz`;
 
 let folder: string;
 let archive: Archive;
@@ -34,10 +35,11 @@ beforeAll(() => {
     writeFileSync(join(programs, name), `#!/bin/sh\necho ${name}\n`, { mode: 0o755 });
   execFileSync('tar', ['-czf', join(folder, FILE), '-C', folder, 'controller-tools']);
   bytes = readFileSync(join(folder, FILE));
-  archive = { version: 'v1.36.2', file: FILE, sha512: createHash('sha512').update(bytes).digest('hex') };
+  archive = { version: 'v1.38.0', file: FILE, sha512: createHash('sha512').update(bytes).digest('hex') };
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
+restoreEnvAfterEach();
 beforeEach(() => {
   lines = [];
   process.env.XDG_CACHE_HOME = mkdtempSync(join(folder, 'cache-'));
@@ -57,7 +59,7 @@ afterEach(async () => {
 async function serve(answer: (response: ServerResponse) => void): Promise<TestServer> {
   return (server = await startServer(({ url }, response) => {
     const { pathname } = new URL(url, 'http://any');
-    if (pathname === `/releases/envtest-v1.36.2/${FILE}`)
+    if (pathname === `/releases/envtest-v1.38.0/${FILE}`)
       response.writeHead(302, { location: '/asset' }).end();
     else if (pathname === '/asset') answer(response);
     else response.writeHead(404).end();
@@ -76,7 +78,7 @@ describe('a download', () => {
     const target = await downloadArchive(archive, log);
     expect(execFileSync(join(target ?? '', 'kube-apiserver'), { encoding: 'utf8' })).toBe('kube-apiserver\n');
     expect(readdirSync(target ?? '').sort()).toEqual(['etcd', 'kube-apiserver']);
-    expect(lines).toEqual([`downloading kube-apiserver v1.36.2 and etcd from ${url.host}`]);
+    expect(lines).toEqual([`downloading kube-apiserver v1.38.0 and etcd from ${url.host}`]);
     expect(await downloadArchive(archive, log)).toBe(target);
     expect(received).toHaveLength(2);
   });
@@ -113,7 +115,7 @@ describe('a download', () => {
     process.env.NO_PROXY = '';
     expect(await downloadArchive(archive, log)).toBeDefined();
     expect(proxy.received.map(({ url }) => url)).toEqual([
-      `http://mirror.invalid/releases/envtest-v1.36.2/${FILE}`,
+      `http://mirror.invalid/releases/envtest-v1.38.0/${FILE}`,
       'http://mirror.invalid/asset',
     ]);
   });
@@ -128,7 +130,7 @@ test('a download from an unresponsive server times out, and the error suggests i
   process.env.PATH = '/nowhere';
   await expect(ensureBinaries({ log })).rejects.toThrow('go is not on PATH. Install Go 1.27 or newer');
   expect(lines).toEqual([
-    `downloading kube-apiserver v1.36.2 and etcd from 127.0.0.1:${port}`,
+    `downloading kube-apiserver v1.38.0 and etcd from 127.0.0.1:${port}`,
     expect.stringMatching(/^the download of \S+ failed: Connect Timeout Error/),
   ]);
   expect(listCached()).toEqual([]);
@@ -142,21 +144,23 @@ test('a download from an unresponsive server times out, and the error suggests i
 test('picks the newest matching version from the lock file and from the setup-envtest store', async () => {
   const lock = join(folder, 'lock');
   const sum = 'a'.repeat(128);
-  const versions = ['1.36.10', '1.36.9', '1.37.0'];
+  const versions = ['1.38.10', '1.38.9', '1.39.0'];
   writeFileSync(lock, versions.map((version) => `${sum}  envtest-v${version}-${PLATFORM}.tar.gz\n`).join(''));
-  const matchesVersion = (version: string): boolean => version.startsWith('v1.36.');
-  expect((await findLockedArchive(matchesVersion, lock))?.version).toBe('v1.36.10');
-  expect(await findLockedArchive((version) => version === 'v1.36.8', lock)).toBeUndefined();
+  const matchesVersion = (version: string): boolean => version.startsWith('v1.38.');
+  expect((await findLockedArchive(matchesVersion, lock))?.version).toBe('v1.38.10');
+  expect(await findLockedArchive((version) => version === 'v1.38.8', lock)).toBeUndefined();
 
   process.env.XDG_DATA_HOME = folder;
+  // If the store is overlooked, nothing may be downloaded or compiled.
+  Object.assign(process.env, { AUDIT_POLICY_OFFLINE: '1', PATH: '/nowhere' });
   const store = join(folder, 'kubebuilder-envtest/k8s');
   for (const version of versions) {
     mkdirSync(join(store, `${version}-${PLATFORM}`), { recursive: true });
-    for (const program of version === '1.36.10' ? ['etcd'] : ['etcd', 'kube-apiserver'])
+    for (const program of version === '1.38.10' ? ['etcd'] : ['etcd', 'kube-apiserver'])
       writeFileSync(join(store, `${version}-${PLATFORM}`, program), '');
   }
-  expect(await findSetupEnvtestFolder(matchesVersion)).toBe(join(store, `1.36.9-${PLATFORM}`));
-  expect((await ensureBinaries({ log })).etcd).toBe(join(store, `1.36.9-${PLATFORM}/etcd`));
+  expect(await findSetupEnvtestFolder(matchesVersion)).toBe(join(store, `1.38.9-${PLATFORM}`));
+  expect((await ensureBinaries({ log })).etcd).toBe(join(store, `1.38.9-${PLATFORM}/etcd`));
 });
 
 test('every version in the lock file has an archive for every platform', () => {
@@ -164,7 +168,7 @@ test('every version in the lock file has an archive for every platform', () => {
   const names = [...text.matchAll(/^[0-9a-f]{128} {2}envtest-(v1\.\d+\.\d+)-(.+)\.tar\.gz$/gm)];
   const platforms = ['darwin-amd64', 'darwin-arm64', 'linux-amd64', 'linux-arm64'];
   const versions = [...new Set(names.map(([, version]) => version))];
-  expect(versions).toContain('v1.36.2');
+  expect(versions).toContain('v1.38.0');
   expect(names.map(([, version, platform]) => `${version} ${platform}`)).toEqual(
     versions.flatMap((version) => platforms.map((platform) => `${version} ${platform}`)),
   );

@@ -2,7 +2,6 @@
 import { rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { jest } from '@jest/globals';
 import { GUARD, SHIPPER } from '../../../src/api/shipping.ts';
 import { KubeClient } from '../../../src/framework/kube/client.ts';
 import { KubeError } from '../../../src/framework/kube/errors.ts';

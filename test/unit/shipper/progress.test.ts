@@ -1,6 +1,5 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { jest } from '@jest/globals';
 import { findLogs } from '../../../src/shipper/find-logs.ts';
 import { readShippedMs } from '../../../src/shipper/progress.ts';
 import { ACCEPTED, Rig } from './rig.ts';

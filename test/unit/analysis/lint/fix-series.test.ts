@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import { fixText } from '../../../../src/analysis/lint/fix-text.ts';
 import { findRule } from '../../../../src/analysis/lint/registry.ts';
 import { readPolicyFile } from '../../../../src/policy/content.ts';

@@ -1,4 +1,3 @@
-import { jest } from '@jest/globals';
 import * as fc from 'fast-check';
 import { anyCharacter } from '../../../support/any-character.ts';
 

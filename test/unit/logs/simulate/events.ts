@@ -20,7 +20,8 @@ export function event(fields: Json = {}): Json {
     kind: 'Event',
     apiVersion: 'audit.k8s.io/v1',
     level: 'Metadata',
-    auditID: `audit-${number++}`,
+    // The ids have one length, so that no size depends on the earlier test files.
+    auditID: `id-${(number++).toString(36).padStart(5, '0')}`,
     stage: 'ResponseComplete',
     requestURI: '/api/v1/namespaces/day/configmaps/web',
     verb: 'get',
