@@ -24,6 +24,10 @@ let reader: Reader;
 let script: string;
 let updates: PromiseWithResolvers<void> = Promise.withResolvers();
 
+// The stage removes the program's settings from the environment, which the worker's later files need.
+const savedEnv = { ...process.env };
+afterAll(() => void Object.assign(process.env, savedEnv));
+
 beforeAll(async () => {
   stage = await Stage.open();
   // Only the tutorial's script provides a kubeconfig.
