@@ -107,7 +107,9 @@ export function errorFromStatus(status: number, body: unknown, retryAfterMs?: nu
     code: isTooLargeForStorage(status, parsed.message) ? 'TooLarge' : toErrorCode(status, parsed.reason),
     message: parsed.message === '' ? `API server: answered with status ${status}` : parsed.message,
     status,
-    reason: parsed.reason,
+    // Since Kubernetes 1.38, a path that is not served gets a Status too. Without a reason, callers can tell it from a missing object.
+    // https://github.com/kubernetes/apiserver/blob/v0.38.0/pkg/util/notfoundhandler/not_found_handler.go
+    reason: parsed.message === '404 page not found' ? undefined : parsed.reason,
     causes: parsed.causes,
     retryAfterMs: retryAfterMs ?? parsed.retryAfterMs,
   });
