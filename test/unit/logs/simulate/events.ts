@@ -21,7 +21,7 @@ export function event(fields: Json = {}): Json {
     apiVersion: 'audit.k8s.io/v1',
     level: 'Metadata',
     // The ids have one length, so that no size depends on the earlier test files.
-    auditID: `id-${(number++).toString(36).padStart(5, '0')}`,
+    auditID: `id-${(number++).toString(36).padStart(4, '0')}`,
     stage: 'ResponseComplete',
     requestURI: '/api/v1/namespaces/day/configmaps/web',
     verb: 'get',
