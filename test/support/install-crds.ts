@@ -41,7 +41,7 @@ async function installCrd(api: Api, crd: Record<string, unknown>): Promise<strin
   const read = (...path: (string | number)[]) => asString(dig(crd, ...path), path.join('.'));
   const name = read('metadata', 'name');
   const options = { fieldManager: 'install-crds', fieldValidation: 'Strict' } as const;
-  // A create costs the API server much less, because it parses the body of an apply as YAML.
+  // An apply would cost more, because the API server parses its body as YAML.
   await api.create(crds(), crd, options).catch((error: unknown) => {
     if (!(error instanceof ApiError && error.status === 409)) throw error;
     return api.apply(crds(name), crd, { ...options, force: true });
@@ -51,9 +51,8 @@ async function installCrd(api: Api, crd: Record<string, unknown>): Promise<strin
   await eventually(() => api.list(collection, { limit: 1 }), { timeoutMs: 60_000 });
   await eventually(async () => {
     const conditions = asArray(dig(await api.get(crds(name)), 'status', 'conditions'), 'conditions');
-    assert.ok(
-      conditions.some((each) => dig(each, 'type') === 'Established' && dig(each, 'status') === 'True'),
-    );
+    for (const type of ['Established', 'NamesAccepted'])
+      assert.ok(conditions.some((each) => dig(each, 'type') === type && dig(each, 'status') === 'True'));
   });
   return name;
 }
