@@ -47,9 +47,10 @@ spec:
             max without (instance, pod) (audit_policy_ship_gaps_total)
             > (max without (instance, pod) (last_over_time(audit_policy_ship_gaps_total[1d] offset 1h))
             or 0 * max without (instance, pod) (audit_policy_ship_gaps_total))
+            or max without (instance, pod) (audit_policy_ship_gap) > 0
           labels: {severity: warning}
           annotations:
-            summary: Log files were deleted on {{ $labels.node }} while its shipper was down, so events may be missing.
+            summary: A log was deleted or truncated on {{ $labels.node }} before its shipper had read it. The Pod's log says what to do.
         - alert: AuditNodeDeletedUnshipped
           expr: max(audit_policy_ship_unshipped_nodes) > 0
           labels: {severity: critical}

@@ -26,6 +26,9 @@ spec:
             - --cluster=edge-1 # Change: the name under which you will search.
             # - --ca-file=/store/ca.crt
             - --token-file=/store/token
+            - --headers-file=/store/headers
+            - --cert-file=/store/tls.crt
+            - --key-file=/store/tls.key
             - --node=$(NODE)
             - --folder=/var/log/audit-policy-operator
             - --folder=/var/log/kubernetes/audit
@@ -38,8 +41,9 @@ spec:
           ports: [{name: metrics, containerPort: 8080}]
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
-          resources: # There is no limit, because one large event could then stop the log.
+          resources:
             requests: {cpu: 10m, memory: 128Mi}
+            limits: {memory: 1Gi} # With less, one large event could stop the log.
           securityContext:
             runAsUser: 0 # The logs belong to root.
             allowPrivilegeEscalation: false

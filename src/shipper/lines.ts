@@ -1,4 +1,4 @@
-import { parseObject } from './shorten.ts';
+import { tryListMembers } from '../logs/audit-log/json-members.ts';
 
 const NEWLINE = 10;
 const LINE_END = Buffer.from('\n');
@@ -105,21 +105,18 @@ export class LineDecoder {
   }
 }
 
-const EVENT_START = '{"kind":"Event","apiVersion":"audit.k8s.io/';
+export const EVENT_START = '{"kind":"Event","apiVersion":"audit.k8s.io/';
 
 /** Limits the parsing that a body with many imitations of an event can cause. */
 const MAX_SPLIT_ATTEMPTS = 8;
 
-/** Splits text into events. After a crash or a full disk, a whole event can continue the line of a torn one, and gets its own line here. */
-export function splitEvents(text: string): string[] {
-  return text.split('\n').flatMap((line) => (line === '' ? [] : splitTornLine(line, MAX_SPLIT_ATTEMPTS)));
-}
-
-function splitTornLine(line: string, attempts: number): string[] {
+/** After a crash or a full disk, a whole event can continue the line of a torn one, and gets its own line here. */
+export function splitTornLine(line: string, attempts = MAX_SPLIT_ATTEMPTS): string[] {
   let start = line.indexOf(EVENT_START, 1);
-  if (start < 0 || parseObject(line) !== undefined) return [line];
+  if (start < 0 || isWhole(line)) return line === '' ? [] : [line];
   for (let left = attempts - 1; start > 0 && left >= 0; left--, start = line.indexOf(EVENT_START, start + 1))
-    if (parseObject(line.slice(start)) !== undefined)
-      return [...splitTornLine(line.slice(0, start), left), line.slice(start)];
+    if (isWhole(line.slice(start))) return [...splitTornLine(line.slice(0, start), left), line.slice(start)];
   return [line];
 }
+
+const isWhole = (text: string): boolean => tryListMembers(text) !== undefined;

@@ -1,4 +1,4 @@
-import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from 'node:fs';
+import { closeSync, constants, fdatasyncSync, fstatSync, openSync, readSync, type Stats } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { crc32, createGunzip } from 'node:zlib';
 
@@ -8,31 +8,60 @@ export interface Position {
   crc: number;
 }
 
+const HEAD_BYTES = 1024;
 const CHUNK_BYTES = 256 * 1024;
 /** All plain files are read through one buffer, because new buffers would pile up until the next garbage collection. */
 const sharedBuffer = Buffer.allocUnsafe(CHUNK_BYTES);
 
 /** One file of a log. It stays open, so that it can be read after its deletion, and no other file can get its inode. */
-export class LogFile {
+export class LogFile implements Disposable {
   position: Position = { bytes: 0, crc: 0 };
   readonly inode: bigint;
   readonly #descriptor: number;
   readonly #isCompressed: boolean;
+  readonly #firstSize: number;
   #isFinished = false;
+  #savedBytes = 0;
+  /** The beginning of what has been copied. */
+  #head: Buffer = Buffer.alloc(0);
 
   constructor(path: string) {
     this.#descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
     this.inode = fstatSync(this.#descriptor, { bigint: true }).ino;
     this.#isCompressed = path.endsWith('.gz');
+    this.#firstSize = this.stat().size;
   }
 
   stat(): Stats {
     return fstatSync(this.#descriptor);
   }
 
-  /** For a compressed file, this is the size on disk. The number is negative if the file has been truncated. */
+  /** For a compressed file, this is the size on disk. */
   countUnread(): number {
     return this.#isFinished ? 0 : this.stat().size - (this.#isCompressed ? 0 : this.position.bytes);
+  }
+
+  hasGrown(): boolean {
+    return this.position.bytes > this.#firstSize;
+  }
+
+  /** A truncated file may already have regained its size, but not its beginning. */
+  wasTruncated(): boolean {
+    if (this.#isCompressed) return false;
+    const unread = this.countUnread();
+    return unread < 0 || (unread > 0 && !this.#readHead(this.#head.length).equals(this.#head));
+  }
+
+  rewind(): void {
+    this.position = { bytes: 0, crc: 0 };
+    this.#head = Buffer.alloc(0);
+  }
+
+  /** A power failure must not make the file shorter than its saved position, which would look like a truncation. */
+  savePosition(): Position {
+    if (this.position.bytes !== this.#savedBytes) fdatasyncSync(this.#descriptor);
+    this.#savedBytes = this.position.bytes;
+    return this.position;
   }
 
   /** Continues at the furthest position whose bytes this file begins with, and returns that position. */
@@ -51,16 +80,19 @@ export class LogFile {
       [bytes, crc] = [bytes + chunk.length, crc32(chunk, crc)];
     }
     this.position = match ?? this.position;
+    this.#head = this.#readHead(Math.min(this.position.bytes, HEAD_BYTES));
     return match;
   }
 
   /** Yields the unread bytes. The caller must use each chunk immediately, and then pass it to `advance`. */
-  async *read(onDamage: (error: unknown) => void): AsyncGenerator<Buffer> {
+  async *read(onDamage: () => void): AsyncGenerator<Buffer> {
     yield* this.#readFrom(this.position.bytes, onDamage);
     this.#isFinished = this.#isCompressed;
   }
 
   advance(chunk: Buffer): void {
+    if (this.#head.length < HEAD_BYTES)
+      this.#head = Buffer.concat([this.#head, chunk.subarray(0, HEAD_BYTES - this.#head.length)]);
     this.position = { bytes: this.position.bytes + chunk.length, crc: crc32(chunk, this.position.crc) };
   }
 
@@ -68,7 +100,16 @@ export class LogFile {
     closeSync(this.#descriptor);
   }
 
-  async *#readFrom(start: number, onDamage: (error: unknown) => void): AsyncGenerator<Buffer> {
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  #readHead(length: number): Buffer {
+    const head = Buffer.allocUnsafe(length);
+    return head.subarray(0, readSync(this.#descriptor, head, { position: 0 }));
+  }
+
+  async *#readFrom(start: number, onDamage: () => void): AsyncGenerator<Buffer> {
     if (!this.#isCompressed) {
       yield* this.#readRaw(start, () => sharedBuffer);
       return;
@@ -87,8 +128,8 @@ export class LogFile {
         offset += chunk.length;
         if (offset > start) yield chunk.subarray(Math.max(0, chunk.length - (offset - start)));
       }
-    } catch (error) {
-      onDamage(error);
+    } catch {
+      onDamage();
     }
   }
 

@@ -5,6 +5,7 @@ export interface Measurements extends Counts {
   backlogBytes: number;
   backlogAgeSeconds: number;
   setAsideBytes: number;
+  hasGap: number;
   ready: number;
   unshippedNodes: number;
 }
@@ -30,8 +31,9 @@ const METRICS = {
   gaps: [
     Counter,
     'gaps_total',
-    'Restarts after which all files of a log had been rotated away, so that events may be missing.',
+    'Times that a part of a log was deleted, truncated or damaged before it could be read.',
   ],
+  hasGap: [Gauge, 'gap', '1 until a user has acknowledged those gaps, and otherwise 0.'],
   shortened: [Counter, 'shortened_events_total', 'Events that the store has accepted in a shortened form.'],
   unshippedNodes: [
     Gauge,

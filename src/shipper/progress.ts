@@ -21,12 +21,11 @@ export class Progress {
 
   /** @param sinceMs when a pass began that has copied all logs to their end, if the last pass did so */
   advance(sinceMs: number | undefined): void {
-    const { folder, setAside, unsent } = this.#state;
+    const { folder, unsent } = this.#state;
     if (this.#pending && (unsent.segments[0]?.id ?? Infinity) > this.#pending.lastId) {
-      setAside.forgetDeleted();
       const time = new Date(this.#pending.sinceMs);
       this.#pending = undefined;
-      if (setAside.bytes === 0) setTime(locate(folder), time);
+      if (this.#state.describeMissing() === undefined) setTime(locate(folder), time);
     }
     if (sinceMs !== undefined) this.#pending ??= { sinceMs, lastId: unsent.segments.at(-1)?.id ?? 0 };
   }

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, renameSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { splitEvents } from './lines.ts';
 import type { SavedLog } from './log-reader.ts';
 import { Queue, type Segment } from './queue.ts';
 import { parseObject } from './shorten.ts';
@@ -10,7 +9,7 @@ export interface Counts {
   shortened: number;
   setAside: number;
   givenUp: number;
-  /** How often a restarted or rewound shipper has found none of the files that it was reading. */
+  /** How often a part of a log could not be read. */
   gaps: number;
 }
 
@@ -35,6 +34,8 @@ export class State {
   readonly folder: string;
   readonly unsent: Queue;
   readonly setAside: Queue;
+  /** One line for each gap that no user has acknowledged yet. */
+  readonly gaps: Queue;
   readonly counts: Counts;
   readonly logs: Map<string, SavedLog>;
   /** Whether unsent events were deleted, and their logs have not been rewound yet. */
@@ -47,6 +48,7 @@ export class State {
     this.folder = folder;
     this.unsent = new Queue(join(folder, 'unsent'));
     this.setAside = new Queue(join(folder, 'set-aside'));
+    this.gaps = new Queue(join(folder, 'gaps'));
     this.#file = join(folder, 'state.json');
     this.#measureFreeShare = () => measure(folder);
     this.#savedText = existsSync(this.#file) ? readFileSync(this.#file, 'utf8') : '{}';
@@ -54,6 +56,20 @@ export class State {
     const saved = (parseObject(this.#savedText) ?? {}) as { counts?: Counts; logs?: [string, SavedLog][] };
     this.counts = { shortened: 0, setAside: 0, givenUp: 0, gaps: 0, ...saved.counts };
     this.logs = new Map(saved.logs);
+  }
+
+  /** Says which events will not reach the store by waiting. The log does not count as shipped until a user has seen that. */
+  describeMissing(): string | undefined {
+    for (const queue of [this.gaps, this.setAside]) queue.forgetDeleted();
+    if (this.setAside.bytes > 0)
+      return 'The store has rejected events, which are in the folder "set-aside". Save and delete its files.';
+    const gap = this.gaps.segments.at(-1);
+    const line = gap && this.gaps.read(gap).toString().trimEnd().split('\n').at(-1);
+    return line && `${line} ${this.describeAcknowledgement()}`;
+  }
+
+  describeAcknowledgement(): string {
+    return `Fix that cause, and then delete the files in ${join(this.folder, 'gaps')} on the node.`;
   }
 
   hasRoom(): boolean {
@@ -68,7 +84,11 @@ export class State {
     const before = this.counts.givenUp;
     for (let excess = this.#findExcess(); excess; excess = this.#findExcess()) {
       const [queue, segment] = excess;
-      this.counts.givenUp += splitEvents(queue.read(segment)).length;
+      this.counts.givenUp +=
+        queue
+          .read(segment)
+          .toString('latin1')
+          .match(/[^\n]\n/g)?.length ?? 0;
       this.needsRewind ||= queue === this.unsent;
       queue.remove(segment);
     }
@@ -93,8 +113,7 @@ export class State {
   save(): void {
     const text = JSON.stringify({ format: 1, counts: this.counts, logs: [...this.logs] });
     if (text === this.#savedText) return;
-    this.unsent.sync();
-    this.setAside.sync();
+    for (const queue of [this.unsent, this.setAside, this.gaps]) queue.sync();
     writeFileSync(`${this.#file}.next`, text, { mode: 0o600, flush: true });
     renameSync(`${this.#file}.next`, this.#file);
     this.#savedText = text;

@@ -125,12 +125,12 @@ export async function assertGatewayLosesNothing(program: string, log: string): P
     assertShortened(padded, stored.get('padded')!.body);
     assert.deepEqual([...example.tenants], ['audit']);
     for (const { body, hasTime, labels } of stored.values()) {
-      assert.ok(!body.includes('HUSH') && !hasTime, `the event has a body or a time: ${body}`);
+      assert.ok(!body.includes('HUSH') && hasTime, `the event has a body, or no time: ${body}`);
       assert.deepEqual(labels, {
         'k8s.cluster.name': 'edge-1',
         'k8s.node.name': 'node-1',
         'service.name': 'audit',
-        'service.instance.id': 'node-1',
+        'service.instance.id': 'edge-1/node-1',
       });
     }
   } finally {

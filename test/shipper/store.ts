@@ -3,11 +3,13 @@ import { createServer, type IncomingHttpHeaders, type RequestListener } from 'no
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 
 export interface StoredRecord {
   body: string;
   labels: Record<string, string>;
+  /** The record's time and its observed time, in nanoseconds. */
+  times: bigint[];
 }
 
 export interface Reply {
@@ -18,7 +20,7 @@ export interface Reply {
   kept?: StoredRecord[];
 }
 
-/** Returns the length-delimited fields with this number in a protobuf message. */
+/** Returns the fields, except integers, with this number in a protobuf message. */
 function readFields(message: Buffer | undefined, number: number): Buffer[] {
   const found: Buffer[] = [];
   let at = 0;
@@ -33,7 +35,7 @@ function readFields(message: Buffer | undefined, number: number): Buffer[] {
     const tag = readVarint();
     const type = tag % 8;
     const length = type === 1 ? 8 : type === 5 ? 4 : readVarint() * Number(type === 2);
-    if (type === 2 && tag >> 3 === number) found.push(message.subarray(at, at + length));
+    if (type !== 0 && tag >> 3 === number) found.push(message.subarray(at, at + length));
     at += length;
   }
   return found;
@@ -42,14 +44,18 @@ function readFields(message: Buffer | undefined, number: number): Buffer[] {
 const readText = (message: Buffer, number: number): string =>
   readFields(readFields(message, number)[0], 1)[0]?.toString() ?? '';
 
-function decodeRequest(request: Buffer): StoredRecord[] {
+export function decodeRequest(request: Buffer): StoredRecord[] {
   return readFields(request, 1).flatMap((group) => {
     const pairs = readFields(readFields(group, 1)[0], 1);
     const labels = Object.fromEntries(
       pairs.map((pair) => [String(readFields(pair, 1)[0]), readText(pair, 2)]),
     );
     const records = readFields(group, 2).flatMap((scope) => readFields(scope, 2));
-    return records.map((record) => ({ body: readText(record, 5), labels }));
+    return records.map((record) => ({
+      body: readText(record, 5),
+      labels,
+      times: [1, 11].map((field) => readFields(record, field)[0]?.readBigUInt64LE() ?? 0n),
+    }));
   });
 }
 
@@ -66,7 +72,9 @@ export class OtlpStore {
     const listener: RequestListener = (request, response) => {
       buffer(request).then(
         (sent) => {
-          const records = decodeRequest(gunzipSync(sent));
+          const records = decodeRequest(
+            (request.headers['content-encoding'] === 'zstd' ? zstdDecompressSync : gunzipSync)(sent),
+          );
           const {
             status,
             headers,

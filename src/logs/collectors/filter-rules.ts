@@ -1,6 +1,7 @@
 import { listDecisions, trimWildcards, type Decision } from '../../policy/evaluate.ts';
 import type { AuditPolicy, GroupResources, PolicyRule } from '../../policy/types.ts';
-import { listQuoteRules, QUOTING_VERBS, type QuoteRule } from '../redaction/rules.ts';
+import { CONNECTIONS, CREDENTIAL_RESOURCES, WRITE_VERBS } from '../redaction/errors.ts';
+import { WORKLOADS } from './patterns.ts';
 
 /** A field of an event, its `user`, its `objectRef` or its `responseStatus`. `target` combines the resource and subresource, as in `pods/exec`. */
 type Field =
@@ -9,7 +10,7 @@ type Field =
 
 /** Compares a field with a string. The `resource` field exists only for resource requests. */
 export interface Comparison {
-  relation: 'is' | 'includes' | 'startsWith' | 'contains' | 'exists' | 'isMissing';
+  relation: 'is' | 'includes' | 'startsWith' | 'exists' | 'isMissing';
   field: Field;
   text: string;
 }
@@ -32,17 +33,20 @@ export function toFilterRules(policy: AuditPolicy): FilterRule[] {
   return byRule.map((decision, i) => ({ decision, conditions: buildConditions(policy.rules?.[i] ?? {}) }));
 }
 
-/** Converts the rules for failed writes that can quote a secret. */
-export function toQuoteFilters(keepsEnv: boolean): { condition: Condition; bodies: QuoteRule['bodies'] }[] {
-  return listQuoteRules(keepsEnv).map(({ bodies, messages, resources }) => {
-    const lists = [
-      matchAny('is', 'verb', QUOTING_VERBS),
-      matchAny('is', 'resource', resources),
-      matchAny('contains', 'message', messages),
-    ];
-    return { bodies, condition: { all: [compare('exists', 'message'), ...lists.filter(isNonEmpty)] } };
-  });
-}
+const isConnection = matchAny('is', 'subresource', CONNECTIONS);
+
+/** Select the events for each part of the redaction. */
+export const REDACTION = {
+  isFailedWrite: {
+    all: [
+      compare('exists', 'message'),
+      { any: [...matchAny('is', 'verb', WRITE_VERBS).any, ...isConnection.any] },
+    ],
+  },
+  isCredential: matchAny('is', 'resource', CREDENTIAL_RESOURCES),
+  isWorkload: matchAny('is', 'resource', WORKLOADS),
+  isConnection,
+} satisfies Record<string, Condition>;
 
 /** Whether any rule strips managed fields from the bodies that it records. */
 export function omitsManagedFields(rules: readonly FilterRule[]): boolean {

@@ -1,8 +1,9 @@
 import type { AuditPolicy } from '../../policy/types.ts';
 import { renderCondition, type Language } from './language.ts';
 import { LUA_JSON } from './lua-json.ts';
-import { QUOTING_FIELDS } from '../redaction/rules.ts';
-import { toFilterRules, toQuoteFilters, type FilterRule } from './filter-rules.ts';
+import { renderLuaRedaction } from './lua-redaction.ts';
+import { REDACTED_EVENT } from '../redaction/marks.ts';
+import { REDACTION, toFilterRules, type FilterRule } from './filter-rules.ts';
 
 const LUA: Language = {
   and: (conditions) => conditions.join(' and '),
@@ -11,7 +12,6 @@ const LUA: Language = {
     is: (field, text) => `request.${field} == ${text}`,
     includes: (field, text) => `request.${field}[${text}]`,
     startsWith: (field, text) => `starts_with(request.${field}, ${text})`,
-    contains: (field, text) => `request.${field}:find(${text}, 1, true)`,
     exists: (field) => `request.${field} ~= nil`,
     isMissing: (field) => `request.${field} == nil`,
   },
@@ -37,15 +37,15 @@ const HEADER = `-- An audit policy as a Lua filter for Fluent Bit:
 -- The record, or one of its fields, must be one event: parsed, or as text. Other records pass unchanged.
 -- Prefer text, and parse after the filter. If a parsed event is shortened, Fluent Bit rounds its numbers above 2^53.`;
 
-const APPLY = String.raw`local function field(owner, name)
+const FIELDS = `local function field(owner, name)
   return type(owner) == "table" and owner[name] or nil
 end
 
 local function fields(owner, name)
   return type(field(owner, name)) == "table" and owner[name] or {}
-end
+end`;
 
-local function request_of(event)
+const APPLY = String.raw`local function request_of(event)
   local reference, username = fields(event, "objectRef"), field(event.user, "username")
   local request = { verb = event.verb, resource = reference.resource, groups = {} }
   for _, name in ipairs({ "apiGroup", "namespace", "subresource", "name" }) do request[name] = reference[name] or "" end
@@ -59,26 +59,6 @@ local function request_of(event)
     for _, group in ipairs(fields(event.user, "groups")) do request.groups[group] = true end
   end
   return request
-end
-
--- Blanks the values of env, also in a JSON patch, and in the JSON of an annotation. Returns whether it has changed anything.
-local function blank_env(owner, is_env)
-  if type(owner) ~= "table" then return false end
-  local path, changed = type(owner.path) == "string" and owner.path or "", false
-  if (is_env or path:find("/env/%d+/value$")) and type(owner.value) == "string" and owner.value ~= "" then
-    owner.value, changed = "", true
-  end
-  for name, value in pairs(owner) do
-    if type(value) == "string" and value:find('^{.*["/]env["/]') then
-      local layouts = {}
-      local is_read, inner = pcall(decode, value, 1, layouts, 0)
-      if is_read and blank_env(inner) then owner[name], changed = encode(value, inner, layouts) .. value:match("%s*$"), true end
-    else
-      local is_entry = name == "env" or (is_env and type(name) == "number") or (name == "value" and (path .. "/"):find("/env/"))
-      changed = blank_env(value, is_entry) or changed
-    end
-  end
-  return changed
 end
 
 -- Returns nil to drop the event. Otherwise it shortens the event, and returns whether that has changed it.
@@ -112,13 +92,17 @@ local function apply(event)
       remove(field(field(row, "object"), "metadata"), "managedFields")
     end
   end
-  for _, rule in ipairs(QUOTES) do
-    if rule.matches(request) then
-      for _, name in ipairs(QUOTING_FIELDS) do remove(event.responseStatus, name) end
-      for _, name in ipairs(rule.bodies) do remove(event, name) end
-    end
+  local is_failed = ${renderCondition(REDACTION.isFailedWrite, LUA)}
+  local redacted = is_failed and redact_error(event)
+  if is_failed and event.requestObject ~= nil and ${renderCondition(REDACTION.isCredential, LUA)} then
+    event.requestObject, redacted = nil, true
   end
-  return not KEEPS_ENV and blank_env(event) or changed
+  redacted = not KEEPS_ENV and blank_secrets(event, ${renderCondition(REDACTION.isConnection, LUA)}) or redacted
+  if redacted then
+    event.annotations = fields(event, "annotations")
+    event.annotations["${REDACTED_EVENT}"] = "true"
+  end
+  return redacted or changed
 end
 
 local function read(text, layouts)
@@ -161,10 +145,6 @@ end`;
 
 /** Renders a script for Fluent Bit's `lua` filter. */
 export function renderFluentBitScript(policy: AuditPolicy, keepsEnv: boolean): string {
-  const quotes = toQuoteFilters(keepsEnv).map(
-    ({ bodies, condition }) =>
-      `  { bodies = ${renderList(bodies)}, matches = function(request) return ${renderCondition(condition, LUA)} end },\n`,
-  );
   return `${HEADER}
 
 local function starts_with(text, prefix)
@@ -174,17 +154,17 @@ end
 local RULES = {
 ${toFilterRules(policy).map(renderRule).join('')}}
 
-local KEEPS_ENV, QUOTING_FIELDS = ${keepsEnv}, ${renderList(QUOTING_FIELDS)}
-local QUOTES = {
-${quotes.join('')}}
+local KEEPS_ENV = ${keepsEnv}
 
 ${LUA_JSON}
+
+${FIELDS}
+
+${renderLuaRedaction(quote)}
 
 ${APPLY}
 `;
 }
-
-const renderList = (texts: readonly string[]): string => `{ ${texts.map(quote).join(', ')} }`;
 
 function renderRule({ conditions, decision: { level, omitStages, omitManagedFields } }: FilterRule): string {
   const matches = conditions.map((term) => renderCondition(term, LUA)).join(' and ') || 'true';

@@ -1,5 +1,6 @@
 /** Fluent Bit does not include a JSON library. `encode` copies unchanged values verbatim to preserve field order and large numbers. */
 export const LUA_JSON = String.raw`local ESCAPES = { b = "\b", f = "\f", n = "\n", r = "\r", t = "\t" }
+local function NULL() end
 
 local function utf8_of(code)
   if code < 0x80 then return string.char(code) end
@@ -29,7 +30,7 @@ local function unescape(text)
   end
 end
 
--- Returns the value that begins at a position, and the position after it. Numbers, booleans and null are all true.
+-- Returns the value that begins at a position, and the position after it. Numbers and booleans are all true.
 -- layouts receives the members of each object and list. Deeply nested ones are true too, so that a client cannot overflow the stack.
 local function decode(text, at, layouts, depth)
   local first = text:sub(at, at)
@@ -39,7 +40,7 @@ local function decode(text, at, layouts, depth)
     return unescape(text:sub(at + 1, last - 1)), last + 1
   end
   local close = first == "{" and "}" or first == "[" and "]"
-  if not close then return true, text:match("^[%w.+-]+()", at) + 0 end
+  if not close then return first ~= "n" or NULL, text:match("^[%w.+-]+()", at) + 0 end
   if depth > 20 then
     local open = 0
     repeat
@@ -69,18 +70,29 @@ local function decode(text, at, layouts, depth)
   return value, at + 1
 end
 
--- A value may be removed, or replaced by a string.
+local function encode_string(text)
+  return '"' .. text:gsub('[%c"\\]', function(byte) return ("\\u%04x"):format(byte:byte()) end) .. '"'
+end
+
+-- A value may be removed, or replaced by a string. An object may get new strings and objects.
 local function encode(text, value, layouts)
-  local parts, members = {}, layouts[value]
-  for _, member in ipairs(members) do
-    local now, name = value[member.key], text:sub(member.start, member.value_start - 1)
-    if type(now) == "table" then
-      parts[#parts + 1] = name .. encode(text, now, layouts)
-    elseif now == member.value then
+  local parts, known, members = {}, {}, layouts[value] or { open = "{", close = "}" }
+  local function add(name, now)
+    parts[#parts + 1] = name .. (type(now) == "table" and encode(text, now, layouts) or encode_string(now))
+  end
+  for index, member in ipairs(members) do known[member.key] = index end
+  for index, member in ipairs(members) do
+    local now = value[member.key]
+    -- Of a repeated key, only the last counts.
+    if known[member.key] ~= index then now = nil end
+    if now == member.value and type(now) ~= "table" then
       parts[#parts + 1] = text:sub(member.start, member.after - 1)
     elseif now ~= nil then
-      parts[#parts + 1] = name .. '"' .. now:gsub('[%c"\\]', function(byte) return ("\\u%04x"):format(byte:byte()) end) .. '"'
+      add(text:sub(member.start, member.value_start - 1), now)
     end
+  end
+  for key, now in pairs(value) do
+    if not known[key] then add(encode_string(key) .. ":", now) end
   end
   return members.open .. table.concat(parts, ",") .. members.close
 end`;

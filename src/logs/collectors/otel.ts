@@ -1,7 +1,9 @@
 import type { AuditPolicy } from '../../policy/types.ts';
 import { renderDecision, quoteWith, renderCondition, type Language } from './language.ts';
-import { ENV_PATTERNS, HAS_ENV, listGroups, QUOTING_FIELDS } from '../redaction/rules.ts';
-import { omitsManagedFields, toFilterRules, toQuoteFilters, type FilterRule } from './filter-rules.ts';
+import { BLANK_MESSAGE, JSON_MESSAGE, KNOWN_OPENING, VALIDATION_FAILURE } from '../redaction/errors.ts';
+import { REDACTED, REDACTED_EVENT } from '../redaction/marks.ts';
+import { omitsManagedFields, REDACTION, toFilterRules, type FilterRule } from './filter-rules.ts';
+import * as patterns from './patterns.ts';
 
 const OTTL: Language = {
   and: (conditions) => conditions.join(' and '),
@@ -10,7 +12,6 @@ const OTTL: Language = {
     is: (field, text) => `log.cache["${field}"] == ${text}`,
     includes: (field, text) => `ContainsValue(log.cache["${field}"], ${text})`,
     startsWith: (field, text) => `HasPrefix(log.cache["${field}"], ${text})`,
-    contains: (field, text) => `Index(log.cache["${field}"], ${text}) >= 0`,
     exists: (field) => `log.cache["${field}"] != nil`,
     isMissing: (field) => `log.cache["${field}"] == nil`,
   },
@@ -77,26 +78,64 @@ const OMIT_MANAGED_FIELDS = [
   return `\nset(log.cache["cut"], true) ${when}\ndelete_key(${metadata}, "managedFields") ${when}`;
 });
 
-function renderQuoteRemoval(keepsEnv: boolean): string[] {
-  return toQuoteFilters(keepsEnv).map(({ bodies, condition }, index) => {
-    const when = `where log.cache["quotes"] == ${index}`;
-    return `
-set(log.cache["quotes"], ${index}) where log.cache["quotes"] == nil and ${renderCondition(condition, OTTL)}
-delete_matching_keys(log.cache["event"]["responseStatus"], "^(${QUOTING_FIELDS.join('|')})$$") ${when}
-delete_matching_keys(log.cache["event"], "^(${bodies.join('|')})$$") ${when}
-set(log.cache["cut"], true) ${when}`;
-  });
+const { quote } = OTTL;
+const EVENT = 'log.cache["event"]';
+const STATUS = `${EVENT}["responseStatus"]`;
+const FAILURE = `${EVENT}["annotations"]["${VALIDATION_FAILURE}"]`;
+const BLANK_MESSAGES = `${quote(JSON_MESSAGE.source)}, ${quote(BLANK_MESSAGE)}`;
+
+const REDACT_ERROR = `
+set(log.cache["failed"], true) where ${renderCondition(REDACTION.isFailedWrite, OTTL)}
+merge_maps(log.cache, ExtractPatterns(log.cache["message"], ${quote(`(?P<known>${KNOWN_OPENING})`)}), "upsert") where log.cache["failed"] == true
+set(log.cache["redacted"], true) where log.cache["failed"] == true and log.cache["known"] != log.cache["message"]
+delete_key(${EVENT}, "responseObject") where log.cache["redacted"] == true
+delete_key(${STATUS}, "message") where log.cache["redacted"] == true
+set(${STATUS}["message"], Concat([TrimSuffix(log.cache["known"], ":"), "${REDACTED}"], ": ")) where log.cache["redacted"] == true and log.cache["known"] != nil
+delete_key(${STATUS}, "reason") where log.cache["redacted"] == true and IsMatch(${STATUS}["reason"], "[^A-Za-z]")
+set(log.cache["details"], String(${STATUS}["details"])) where log.cache["redacted"] == true and ${STATUS}["details"] != nil
+replace_pattern(log.cache["details"], ${BLANK_MESSAGES}) where log.cache["details"] != nil
+set(${STATUS}["details"], ParseJSON(log.cache["details"])) where log.cache["details"] != nil
+replace_pattern(${FAILURE}, ${BLANK_MESSAGES}) where log.cache["redacted"] == true and ${FAILURE} != nil
+set(log.cache["credential"], true) where log.cache["failed"] == true and ${EVENT}["level"] != "Metadata" and ${renderCondition(REDACTION.isCredential, OTTL)}
+delete_key(${EVENT}, "requestObject") where log.cache["credential"] == true
+set(log.cache["redacted"], true) where log.cache["credential"] == true`;
+
+/** Applies patterns to the text in `before`, and leaves the result in `after` if it differs. */
+function renderReplacements(
+  before: string,
+  after: string,
+  replacements: readonly patterns.Replacement[],
+): string {
+  const when = `where log.cache["${before}"] != nil`;
+  return [
+    `\nset(log.cache["${after}"], log.cache["${before}"]) ${when}`,
+    ...replacements.map(
+      (each) => `replace_pattern(log.cache["${after}"], ${each.map(quote).join(', ')}) ${when}`,
+    ),
+    `set(log.cache["redacted"], true) ${when} and log.cache["${after}"] != log.cache["${before}"]`,
+  ].join('\n');
 }
 
-const BLANK_ENV = [
-  `set(log.cache["env"], true) where log.cache["event"]["auditID"] != nil and IsMatch(log.body, ${OTTL.quote(HAS_ENV)})`,
-  ...ENV_PATTERNS.map((pattern) => {
-    const groups = listGroups(pattern, (group) => `\${${group}}`);
-    return `replace_pattern(log.body, ${OTTL.quote(pattern.source)}, ${OTTL.quote(groups)}) where log.cache["env"] == true`;
-  }),
-  'set(log.cache["cut"], true) where log.cache["env"] == true',
-  'set(log.cache["event"], ParseJSON(log.body)) where log.cache["env"] == true and log.attributes["auditID"] != nil',
-].map((statement) => `\n${statement}`);
+/** A body that could not be parsed is not in the event, so writing the event removes it. */
+const BLANK_SECRETS = `
+set(log.cache["uri"], ${EVENT}["requestURI"]) where ${renderCondition(REDACTION.isConnection, OTTL)} and not IsMatch(${EVENT}["requestURI"], ${quote(patterns.EXPANDS_PASSWORD)})${renderReplacements('uri', 'blanked uri', patterns.URI_REPLACEMENTS)}
+set(${EVENT}["requestURI"], log.cache["blanked uri"]) where log.cache["uri"] != nil
+set(log.cache["workload"], ${EVENT}) where ${EVENT}["level"] != "Metadata" and ${renderCondition(REDACTION.isWorkload, OTTL)} and IsMatch(log.body, ${quote(patterns.MAY_HAVE_SECRET)})
+set(log.cache["redacted"], true) where log.cache["workload"] != nil and log.cache["head"] != nil
+keep_keys(log.cache["workload"], ["requestObject", "responseObject", "annotations"]) where log.cache["workload"] != nil
+set(log.cache["bodies"], String(log.cache["workload"])) where log.cache["workload"] != nil and not IsMatch(log.body, ${quote(patterns.MOVES_ENV)})${renderReplacements('bodies', 'blanked', patterns.BODY_REPLACEMENTS)}
+set(log.cache["unreadable"], true) where log.cache["bodies"] != nil
+set(log.cache["parsed"], ParseJSON(log.cache["blanked"])) where log.cache["bodies"] != nil
+merge_maps(${EVENT}, log.cache["parsed"], "upsert") where log.cache["parsed"] != nil
+set(log.cache["unreadable"], false) where log.cache["parsed"] != nil
+replace_pattern(log.cache["blanked"], ${quote(patterns.BLANKED_ENV)}, "") where log.cache["bodies"] != nil and log.cache["failed"] == true
+set(log.cache["unreadable"], true) where log.cache["failed"] == true and IsMatch(log.cache["blanked"], ${quote(patterns.ANY_ENV)})
+delete_matching_keys(${EVENT}, "^(request|response)Object") where log.cache["unreadable"] == true
+set(log.cache["redacted"], true) where log.cache["unreadable"] == true`;
+
+const MARK_REDACTED = `
+set(${EVENT}["annotations"]["${REDACTED_EVENT}"], "true") where log.cache["redacted"] == true
+set(log.cache["cut"], true) where log.cache["redacted"] == true`;
 
 /** Renders the processors as a configuration file that the collector can load alongside its main configuration. */
 export function renderOtelProcessors(policy: AuditPolicy, keepsEnv: boolean): string {
@@ -107,9 +146,10 @@ export function renderOtelProcessors(policy: AuditPolicy, keepsEnv: boolean): st
     ...rules.map(renderStatement),
     APPLY_DECISION,
     ...cleanup,
-    ...renderQuoteRemoval(keepsEnv),
+    REDACT_ERROR,
+    keepsEnv ? '' : BLANK_SECRETS,
+    MARK_REDACTED,
     WRITE_EVENT,
-    ...(keepsEnv ? [] : BLANK_ENV),
     WRITE_ATTRIBUTES,
   ];
   return `# An audit policy as processors for the OpenTelemetry Collector 0.146 or later: otelcol-k8s or otelcol-contrib.

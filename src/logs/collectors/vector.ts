@@ -1,7 +1,9 @@
 import type { AuditPolicy } from '../../policy/types.ts';
 import { renderDecision, quoteWith, renderCondition, type Language } from './language.ts';
-import { ENV_PATTERNS, HAS_ENV, listGroups, QUOTING_FIELDS } from '../redaction/rules.ts';
-import { omitsManagedFields, toFilterRules, toQuoteFilters, type FilterRule } from './filter-rules.ts';
+import { BLANK_MESSAGE, JSON_MESSAGE, KNOWN_OPENING, VALIDATION_FAILURE } from '../redaction/errors.ts';
+import { REDACTED, REDACTED_EVENT } from '../redaction/marks.ts';
+import { omitsManagedFields, REDACTION, toFilterRules, type FilterRule } from './filter-rules.ts';
+import * as patterns from './patterns.ts';
 
 const VRL: Language = {
   // Vector gives && and || the same precedence.
@@ -11,7 +13,6 @@ const VRL: Language = {
     is: (field, text) => `request.${field} == ${text}`,
     includes: (field, text) => `includes(request.${field}, ${text})`,
     startsWith: (field, text) => `starts_with(request.${field}, ${text})`,
-    contains: (field, text) => `contains(string(request.${field}) ?? "", ${text})`,
     exists: (field) => `request.${field} != null`,
     isMissing: (field) => `request.${field} == null`,
   },
@@ -24,7 +25,8 @@ const VRL: Language = {
  */
 const PARSE_WITHOUT_BODIES = String.raw`
 is_cut = false
-if event == {} {
+is_parsed = event != {}
+if !is_parsed {
   head = parse_regex(message, r'^(?P<text>.*?[}]),"(?:request|response)Object":').text ?? parse_regex(message, r'^(?P<text>.*?),"responseStatus":[{]').text ?? ""
   tail = parse_regex(message, r'(?P<text>,"requestReceivedTimestamp":"[^"]*","stageTimestamp":"[^"]*"(?:,"annotations":[{](?:"(?:[^"\\]|\\.)*"[:,]?)*[}])?)[}]\z').text ?? ""
   is_cut = tail == ""
@@ -51,21 +53,53 @@ const OMIT_MANAGED_FIELDS = `
     }
   }`;
 
-function renderQuoteRemoval(keepsEnv: boolean): string {
-  return toQuoteFilters(keepsEnv)
-    .map(({ bodies, condition }) => {
-      const fields = [...QUOTING_FIELDS.map((field) => `responseStatus.${field}`), ...bodies];
-      return `  if ${renderCondition(condition, VRL)} { ${fields.map((field) => `del(event.${field})`).join('; ')} }\n`;
-    })
-    .join('');
-}
+const toRegex = (pattern: string): string => `r'${pattern.replaceAll("'", String.raw`\x27`)}'`;
+const FAILURE = `event.annotations."${VALIDATION_FAILURE}"`;
+const BLANK_MESSAGES = `${toRegex(JSON_MESSAGE.source)}, ${VRL.quote(BLANK_MESSAGE)}`;
+
+/** A body that could not be parsed is not in the event, so writing the event removes it. */
+const REDACT_ERROR = `
+  unredacted = event
+  is_redacted = false
+  is_failed = ${renderCondition(REDACTION.isFailedWrite, VRL)}
+  if is_failed {
+    known = parse_regex(string(request.message) ?? "", ${toRegex(`(?P<text>${KNOWN_OPENING})`)}).text ?? null
+    if known != request.message {
+      del(event.responseObject)
+      del(event.responseStatus.message)
+      if known != null { event.responseStatus.message = replace(string(known) ?? "", r':$', "") + ": ${REDACTED}" }
+      if match(string(event.responseStatus.reason) ?? "", r'[^A-Za-z]') { del(event.responseStatus.reason) }
+      if exists(event.responseStatus.details) {
+        event.responseStatus.details = parse_json(replace(encode_json(event.responseStatus.details), ${BLANK_MESSAGES})) ?? {}
+      }
+      if exists(${FAILURE}) { ${FAILURE} = replace(string(${FAILURE}) ?? "", ${BLANK_MESSAGES}) }
+    }
+    if ${renderCondition(REDACTION.isCredential, VRL)} {
+      del(event.requestObject)
+      is_redacted = !is_parsed
+    }
+  }`;
 
 /** Vector expands `$1` in its configuration, but not in a program's own file. */
-const BLANK_ENV = `
-  if match(message, r'${HAS_ENV}') {${ENV_PATTERNS.map(
-    (pattern) => `
-    message = replace(message, r'${pattern.source}', "${listGroups(pattern, (group) => `$${group}`)}")`,
-  ).join('')}
+const renderReplacements = (name: string, replacements: readonly patterns.Replacement[]): string =>
+  replacements
+    .map(([pattern, groups]) => `\n    ${name} = replace(${name}, ${toRegex(pattern)}, s'${groups}')`)
+    .join('');
+
+const BLANK_SECRETS = `
+  uri = string(event.requestURI) ?? ""
+  if ${renderCondition(REDACTION.isConnection, VRL)} && uri != "" && !match(uri, ${toRegex(patterns.EXPANDS_PASSWORD)}) {${renderReplacements('uri', patterns.URI_REPLACEMENTS)}
+    event.requestURI = uri
+  }
+  if ${renderCondition(REDACTION.isWorkload, VRL)} && match(message, ${toRegex(patterns.MAY_HAVE_SECRET)}) && !match(message, ${toRegex(patterns.MOVES_ENV)}) {
+    bodies = encode_json(filter(event) -> |key, _value| { includes(["requestObject", "responseObject", "annotations"], key) })${renderReplacements('bodies', patterns.BODY_REPLACEMENTS)}
+    blanked = object(parse_json(bodies) ?? null) ?? {}
+    event = merge(event, blanked)
+    is_redacted = is_redacted || !is_parsed
+    if blanked == {} || (is_failed && match(replace(bodies, ${toRegex(patterns.BLANKED_ENV)}, ""), ${toRegex(patterns.ANY_ENV)})) {
+      del(event.requestObject)
+      del(event.responseObject)
+    }
   }`;
 
 /** Renders a program for Vector's `remap` transform. */
@@ -108,8 +142,9 @@ ${rules.map(renderStatement).join('')}\
     event.level = decision.level
     del(event.responseObject)
   }${omitsManagedFields(rules) ? OMIT_MANAGED_FIELDS : ''}
-${renderQuoteRemoval(keepsEnv)}\
-  if is_cut || event != recorded { message = encode_json(event) }${keepsEnv ? '' : BLANK_ENV}
+${REDACT_ERROR}${keepsEnv ? '' : BLANK_SECRETS}
+  if is_redacted || event != unredacted { event.annotations."${REDACTED_EVENT}" = "true" }
+  if is_cut || event != recorded { message = encode_json(event) }
   .message = message
 }
 `;

@@ -1,10 +1,9 @@
 import { isObject, type JsonObject } from '../../api/json.ts';
-import { serializeEvent, type EventLine } from '../audit-log/event-line.ts';
+import { PATCH_ANNOTATION, serializeEvent, type EventLine } from '../audit-log/event-line.ts';
 import type { Decision } from '../../policy/evaluate.ts';
 import { LEVELS, type Level } from '../../policy/types.ts';
 import { withoutManagedFields } from '../simulate/model/managed-fields.ts';
 import { METADATA, REQUEST, REQUEST_RESPONSE } from '../simulate/model/outcome.ts';
-import { PATCH_ANNOTATION } from '../simulate/count/read-event.ts';
 import type { RecordedEvent } from '../simulate/model/recorded-event.ts';
 
 /** Returns the line that a policy would have written, if any. The level is never raised, because the bodies were not recorded. */

@@ -33,14 +33,10 @@ local RULES = {
     matches = function(request) return (request.verb == "get" or request.verb == "post") end },
 }
 
-local KEEPS_ENV, QUOTING_FIELDS = false, { "message", "details" }
-local QUOTES = {
-  { bodies = { "requestObject", "responseObject" }, matches = function(request) return request.message ~= nil and (request.verb == "create" or request.verb == "update" or request.verb == "patch") and (request.resource == "secrets" or request.resource == "tokenreviews" or request.resource == "oauthclients") end },
-  { bodies = { "requestObject", "responseObject" }, matches = function(request) return request.message ~= nil and (request.verb == "create" or request.verb == "update" or request.verb == "patch") and (request.message:find(".env: ", 1, true) or request.message:find(".env of type", 1, true) or request.message:find("env:map[", 1, true) or request.message:find(".env.value of type", 1, true) or request.message:find("].value: expected string", 1, true) or request.message:find("].name: Required value", 1, true) or request.message:find("[map[name:", 1, true) or request.message:find("map[value:", 1, true)) end },
-  { bodies = { "responseObject" }, matches = function(request) return request.message ~= nil and (request.verb == "create" or request.verb == "update" or request.verb == "patch") and (request.message:find("patch: Invalid value: ", 1, true) or request.message:find("Env:", 1, true) or request.message:find("\034Env\034:", 1, true) or request.message:find("\034env\034:", 1, true) or request.message:find(".env[name=", 1, true) or request.message:find("pod updates may not change fields", 1, true)) end },
-}
+local KEEPS_ENV = false
 
 local ESCAPES = { b = "\b", f = "\f", n = "\n", r = "\r", t = "\t" }
+local function NULL() end
 
 local function utf8_of(code)
   if code < 0x80 then return string.char(code) end
@@ -70,7 +66,7 @@ local function unescape(text)
   end
 end
 
--- Returns the value that begins at a position, and the position after it. Numbers, booleans and null are all true.
+-- Returns the value that begins at a position, and the position after it. Numbers and booleans are all true.
 -- layouts receives the members of each object and list. Deeply nested ones are true too, so that a client cannot overflow the stack.
 local function decode(text, at, layouts, depth)
   local first = text:sub(at, at)
@@ -80,7 +76,7 @@ local function decode(text, at, layouts, depth)
     return unescape(text:sub(at + 1, last - 1)), last + 1
   end
   local close = first == "{" and "}" or first == "[" and "]"
-  if not close then return true, text:match("^[%w.+-]+()", at) + 0 end
+  if not close then return first ~= "n" or NULL, text:match("^[%w.+-]+()", at) + 0 end
   if depth > 20 then
     local open = 0
     repeat
@@ -110,18 +106,29 @@ local function decode(text, at, layouts, depth)
   return value, at + 1
 end
 
--- A value may be removed, or replaced by a string.
+local function encode_string(text)
+  return '"' .. text:gsub('[%c"\\]', function(byte) return ("\\u%04x"):format(byte:byte()) end) .. '"'
+end
+
+-- A value may be removed, or replaced by a string. An object may get new strings and objects.
 local function encode(text, value, layouts)
-  local parts, members = {}, layouts[value]
-  for _, member in ipairs(members) do
-    local now, name = value[member.key], text:sub(member.start, member.value_start - 1)
-    if type(now) == "table" then
-      parts[#parts + 1] = name .. encode(text, now, layouts)
-    elseif now == member.value then
+  local parts, known, members = {}, {}, layouts[value] or { open = "{", close = "}" }
+  local function add(name, now)
+    parts[#parts + 1] = name .. (type(now) == "table" and encode(text, now, layouts) or encode_string(now))
+  end
+  for index, member in ipairs(members) do known[member.key] = index end
+  for index, member in ipairs(members) do
+    local now = value[member.key]
+    -- Of a repeated key, only the last counts.
+    if known[member.key] ~= index then now = nil end
+    if now == member.value and type(now) ~= "table" then
       parts[#parts + 1] = text:sub(member.start, member.after - 1)
     elseif now ~= nil then
-      parts[#parts + 1] = name .. '"' .. now:gsub('[%c"\\]', function(byte) return ("\\u%04x"):format(byte:byte()) end) .. '"'
+      add(text:sub(member.start, member.value_start - 1), now)
     end
+  end
+  for key, now in pairs(value) do
+    if not known[key] then add(encode_string(key) .. ":", now) end
   end
   return members.open .. table.concat(parts, ",") .. members.close
 end
@@ -132,6 +139,184 @@ end
 
 local function fields(owner, name)
   return type(field(owner, name)) == "table" and owner[name] or {}
+end
+
+local REDACTED, VALIDATION_FAILURE = "REDACTED", "validation.policy.admission.k8s.io/validation_failure"
+local PASSWORD_NAMES = { "password", "passwd", "passphrase", "pass", "pwd", "token", "secret", "credentials", "credential", "authorization", "_auth", "_key", "apikey", "api-key", "accesskey", "access-key", "secretkey", "secret-key", "privatekey", "private-key", "accountkey", "account-key" }
+-- A failed write keeps only these openings of its message, which are known to quote no value.
+local OPENINGS = {
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: User .*",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: user \034[^\034'\092]*\034 %(groups=[^)]*%) is attempting to grant RBAC permissions not currently held",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: violates PodSecurity .*",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: ValidatingAdmissionPolicy '[^\034'\092]*' with binding '[^\034'\092]*' denied request",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: ValidatingAdmissionPolicy '[^\034'\092]*' denied request",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: policy '[^\034'\092]*' with binding '[^\034'\092]*' denied request",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: policy \034[^\034'\092]*\034 denied request",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: exceeded quota: [A-Za-z0-9./-]*",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: failed quota: [A-Za-z0-9./-]*",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: unable to create new content in namespace [A-Za-z0-9./-]* because it is being terminated",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden: error looking up service account [A-Za-z0-9./-]*: serviceaccount \034[^\034'\092]*\034 not found",
+  "^[A-Za-z0-9./-]* is forbidden: User .*",
+  "^[A-Za-z0-9./-]* is forbidden: user \034[^\034'\092]*\034 %(groups=[^)]*%) is attempting to grant RBAC permissions not currently held",
+  "^[A-Za-z0-9./-]* is forbidden: violates PodSecurity .*",
+  "^[A-Za-z0-9./-]* is forbidden: ValidatingAdmissionPolicy '[^\034'\092]*' with binding '[^\034'\092]*' denied request",
+  "^[A-Za-z0-9./-]* is forbidden: ValidatingAdmissionPolicy '[^\034'\092]*' denied request",
+  "^[A-Za-z0-9./-]* is forbidden: policy '[^\034'\092]*' with binding '[^\034'\092]*' denied request",
+  "^[A-Za-z0-9./-]* is forbidden: policy \034[^\034'\092]*\034 denied request",
+  "^[A-Za-z0-9./-]* is forbidden: exceeded quota: [A-Za-z0-9./-]*",
+  "^[A-Za-z0-9./-]* is forbidden: failed quota: [A-Za-z0-9./-]*",
+  "^[A-Za-z0-9./-]* is forbidden: unable to create new content in namespace [A-Za-z0-9./-]* because it is being terminated",
+  "^[A-Za-z0-9./-]* is forbidden: error looking up service account [A-Za-z0-9./-]*: serviceaccount \034[^\034'\092]*\034 not found",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is forbidden",
+  "^forbidden: User .*",
+  "^Unauthorized",
+  "^admission webhook \034[^\034'\092]*\034 denied the request",
+  "^Internal error occurred: failed calling webhook \034[^\034'\092]*\034",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is invalid: [^ ]*:",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 is invalid",
+  "^failed to create typed patch object %([^ ]* [^ ]* [^ ]* %.[A-Za-z0-9./-]*:",
+  "^failed to create typed patch object",
+  "^[A-Za-z0-9./-]* in version \034[^\034'\092]*\034 cannot be handled as a [A-Za-z0-9./-]*: strict decoding error: unknown field \034[^\034'\092]*\034",
+  "^[A-Za-z0-9./-]* in version \034[^\034'\092]*\034 cannot be handled as a [A-Za-z0-9./-]*",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 already exists",
+  "^[A-Za-z0-9./-]* \034[^\034'\092]*\034 not found",
+  "^Operation cannot be fulfilled on [A-Za-z0-9./-]* \034[^\034'\092]*\034: the object has been modified; please apply your changes to the latest version and try again",
+  "^Operation cannot be fulfilled on [A-Za-z0-9./-]* \034[^\034'\092]*\034",
+  "^Apply failed with [A-Za-z0-9./-]* conflict[A-Za-z0-9./-]*",
+  "^Cannot evict pod as it would violate the pod's disruption budget%.",
+  "^pod [A-Za-z0-9./-]* does not have a host assigned",
+  "^container [A-Za-z0-9./-]* is not valid for pod [A-Za-z0-9./-]*",
+  "^Timeout: request did not complete within [A-Za-z0-9./-]* timeout",
+  "^etcdserver: request timed out",
+}
+
+-- Changes the JSON in a text.
+local function change_json(text, change)
+  local layouts = {}
+  local is_read, inner = pcall(decode, text, 1, layouts, 0)
+  if not is_read or type(inner) ~= "table" or not change(inner) then return text end
+  return encode(text, inner, layouts) .. (text:match("\n$") or "")
+end
+
+local function blank_messages(list)
+  for _, item in ipairs(list) do
+    if field(item, "message") then item.message = REDACTED end
+  end
+  return true
+end
+
+local function redact_error(event)
+  local status, known = event.responseStatus, nil
+  for _, opening in ipairs(OPENINGS) do known = known or status.message:match(opening) end
+  if known == status.message then return false end
+  status.message, event.responseObject = known and known:gsub(":$", "") .. ": " .. REDACTED, nil
+  if type(status.reason) == "string" and status.reason:find("%A") then status.reason = nil end
+  blank_messages(fields(status.details, "causes"))
+  local failure = field(event.annotations, VALIDATION_FAILURE)
+  if type(failure) == "string" then event.annotations[VALIDATION_FAILURE] = change_json(failure, blank_messages) end
+  return true
+end
+
+local function is_password(name)
+  name = name:sub(-20):lower()
+  for _, ending in ipairs(PASSWORD_NAMES) do
+    if name:sub(-#ending) == ending then return true end
+  end
+end
+
+-- A password ends before the first character that a shell interprets.
+local function blank_argument(text, previous)
+  local value = "[%w_.~*!/:@=+%%^#?][%w_.~*!/:@=+%%^#?-]*"
+  if type(previous) == "string" and previous:find("^%-[%w_-]*$") and is_password(previous) then
+    text = text:gsub("^" .. value, REDACTED)
+  end
+  text = text:gsub("(://[%w_.%%~+-]*:)[%w_.~*!:=+%%^-]+@", "%1" .. REDACTED .. "@")
+  local parts, copied = {}, 1
+  for at, start in text:gmatch("()=[\"']?()") do
+    local after = at >= copied and is_password(text:sub(math.max(1, at - 20), at - 1)) and text:match("^" .. value .. "()", start)
+    if after then parts[#parts + 1], copied = text:sub(copied, start - 1) .. REDACTED, after end
+  end
+  return table.concat(parts) .. text:sub(copied)
+end
+
+local function unescape_query(text)
+  return (text:gsub("%+", " "):gsub("%%(%x%x)", function(code) return string.char(tonumber(code, 16)) end))
+end
+
+local function blank_query(uri)
+  -- A command that expands such a variable may run its value.
+  for name in unescape_query(uri):gmatch("%$%{?([%w_]+)") do
+    if is_password(name) then return uri end
+  end
+  local previous
+  return (uri:gsub("([?&][^?&=]*=)([^&]*)", function(name, encoded)
+    local text = unescape_query(encoded)
+    local blanked = is_password(name:sub(2, -2)) and text:gsub("^[^;]+", REDACTED) or blank_argument(text, previous)
+    previous = name:sub(2) == "command=" and not encoded:find(";") and text or nil
+    if blanked == text then return nil end
+    return name .. blanked:gsub("[^%w_.~-]", function(byte) return ("%%%02X"):format(byte:byte()) end)
+  end))
+end
+
+-- Each key leads from one place to the next, in a body as well as in the path of a JSON patch.
+local PLACES = { env = "env or text", command = "arguments", args = "arguments", annotations = "annotations", openAPIV3Schema = "kept" }
+local function enter(place, key)
+  if place == "env" or place == "env or text" then
+    return (key == "name" or key == "\36patch" or key == "valueFrom") and "kept" or "env"
+  end
+  if place == "kept" or place == "arguments" then return place end
+  if place == "annotations" then return "annotation" end
+  if place == "annotation" and key == "patch" then return "patch" end
+  return PLACES[key] or "other"
+end
+
+local function locate(path)
+  local place = "other"
+  for key in (type(path) == "string" and path or ""):gmatch("/([^/]*)") do place = enter(place, key) end
+  return place
+end
+
+local blank
+local function blank_members(value, place, copies)
+  local changed = false
+  for key in pairs(value) do changed = blank(value, key, enter(place, key), copies) or changed end
+  return changed
+end
+
+local function blank_patch(patch, copies)
+  -- A value that the patch moves to another kind of place may be an image or a user by then.
+  for _, operation in ipairs(patch) do
+    local from = locate(field(operation, "from"))
+    if from ~= "other" and from ~= locate(field(operation, "path")) then return false end
+  end
+  local changed = false
+  for _, operation in ipairs(patch) do
+    changed = type(operation) == "table" and blank(operation, "value", locate(operation.path), copies) or changed
+  end
+  return changed
+end
+
+function blank(owner, key, place, copies)
+  local value = owner[key]
+  if value == nil or value == "" or value == NULL or value == flb_null or place == "kept" then return false end
+  if type(value) == "table" then
+    return (place == "patch" and blank_patch(value, copies)) or (place ~= "patch" and blank_members(value, place, copies))
+  elseif place == "env" then
+    owner[key] = REDACTED
+  elseif place == "arguments" and type(value) == "string" then
+    owner[key] = blank_argument(value, type(key) == "number" and owner[key - 1])
+  elseif place == "annotation" and type(value) == "string" and copies < 3 and value:find("^{") then
+    owner[key] = change_json(value, function(inner) return blank_members(inner, place, copies + 1) end)
+  end
+  return owner[key] ~= value
+end
+
+local function blank_secrets(event, is_connection)
+  local uri = event.requestURI
+  if is_connection and type(uri) == "string" then event.requestURI = blank_query(uri) end
+  local changed = blank(event, "requestObject", field(event.requestObject, 1) and "patch" or "other", 0)
+  changed = blank(event, "responseObject", "other", 0) or changed
+  return blank(event, "annotations", "annotations", 0) or changed or event.requestURI ~= uri
 end
 
 local function request_of(event)
@@ -148,26 +333,6 @@ local function request_of(event)
     for _, group in ipairs(fields(event.user, "groups")) do request.groups[group] = true end
   end
   return request
-end
-
--- Blanks the values of env, also in a JSON patch, and in the JSON of an annotation. Returns whether it has changed anything.
-local function blank_env(owner, is_env)
-  if type(owner) ~= "table" then return false end
-  local path, changed = type(owner.path) == "string" and owner.path or "", false
-  if (is_env or path:find("/env/%d+/value$")) and type(owner.value) == "string" and owner.value ~= "" then
-    owner.value, changed = "", true
-  end
-  for name, value in pairs(owner) do
-    if type(value) == "string" and value:find('^{.*["/]env["/]') then
-      local layouts = {}
-      local is_read, inner = pcall(decode, value, 1, layouts, 0)
-      if is_read and blank_env(inner) then owner[name], changed = encode(value, inner, layouts) .. value:match("%s*$"), true end
-    else
-      local is_entry = name == "env" or (is_env and type(name) == "number") or (name == "value" and (path .. "/"):find("/env/"))
-      changed = blank_env(value, is_entry) or changed
-    end
-  end
-  return changed
 end
 
 -- Returns nil to drop the event. Otherwise it shortens the event, and returns whether that has changed it.
@@ -201,13 +366,17 @@ local function apply(event)
       remove(field(field(row, "object"), "metadata"), "managedFields")
     end
   end
-  for _, rule in ipairs(QUOTES) do
-    if rule.matches(request) then
-      for _, name in ipairs(QUOTING_FIELDS) do remove(event.responseStatus, name) end
-      for _, name in ipairs(rule.bodies) do remove(event, name) end
-    end
+  local is_failed = request.message ~= nil and (request.verb == "create" or request.verb == "update" or request.verb == "patch" or request.verb == "delete" or request.verb == "deletecollection" or request.subresource == "exec" or request.subresource == "attach" or request.subresource == "portforward" or request.subresource == "proxy")
+  local redacted = is_failed and redact_error(event)
+  if is_failed and event.requestObject ~= nil and (request.resource == "secrets" or request.resource == "tokenreviews" or request.resource == "oauthclients") then
+    event.requestObject, redacted = nil, true
   end
-  return not KEEPS_ENV and blank_env(event) or changed
+  redacted = not KEEPS_ENV and blank_secrets(event, (request.subresource == "exec" or request.subresource == "attach" or request.subresource == "portforward" or request.subresource == "proxy")) or redacted
+  if redacted then
+    event.annotations = fields(event, "annotations")
+    event.annotations["auditpolicy.dev/redacted"] = "true"
+  end
+  return redacted or changed
 end
 
 local function read(text, layouts)

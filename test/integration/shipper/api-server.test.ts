@@ -61,7 +61,7 @@ test('events have the labels of the guide', async () => {
     'k8s.cluster.name': 'edge-1',
     'k8s.node.name': 'node-1',
     'service.name': 'audit',
-    'service.instance.id': 'node-1',
+    'service.instance.id': 'edge-1/node-1',
   });
 });
 

@@ -53,6 +53,7 @@ const HEALTHY = {
   setAside: 5,
   givenUp: 0,
   gaps: 0,
+  hasGap: 0,
   unshippedNodes: 0,
 };
 
@@ -79,6 +80,11 @@ test.each<[string, string[], () => Promise<object[]>]>([
   ['a full disk', ['AuditEventsGivenUp'], () => scrape('a', 0, {}, {}, { givenUp: 7 })],
   ['an expired hold', ['AuditNodeDeletedUnshipped'], () => scrape('a', 0, {}, {}, { unshippedNodes: 1 })],
   ['a gap', ['AuditEventsMissed'], () => scrape('a', 0, {}, {}, { gaps: 1 })],
+  [
+    'an old gap that nobody has acknowledged',
+    ['AuditEventsMissed'],
+    () => scrape('a', 0, ...Array<object>(3).fill({ gaps: 1, hasGap: 1 })),
+  ],
   ['a loss before the first scrape', ['AuditEventsGivenUp'], () => scrape('a', 2, { givenUp: 7 })],
   [
     'an old loss and a new Pod',

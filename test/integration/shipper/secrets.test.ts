@@ -4,7 +4,7 @@ import { OtlpStore } from '../../shipper/store.ts';
 import { eventually } from '../../support/eventually.ts';
 import { run, TestFolder } from '../../unit/cli/run.ts';
 
-describe.each(['Metadata', 'RequestResponse'])('rejected writes of every patch type at level %s', (level) => {
+describe.each(['Metadata', 'RequestResponse'])('requests with secrets at level %s', (level) => {
   let lines: string[];
   beforeAll(async () => {
     lines = await recordSecrets(level);
@@ -29,7 +29,7 @@ describe.each(['Metadata', 'RequestResponse'])('rejected writes of every patch t
     const stdin = lines.join('\n');
     assertRedacted(lines, (await run(['filter'], { stdin })).out.trimEnd().split('\n'), true);
     const { out } = await run(['filter', '--failed', '-o', 'wide'], { stdin });
-    expect(out).toMatch(/422 +patch +secrets default\/db: Invalid/);
+    expect(out).toMatch(/422 +patch +secrets default\/db: .*is invalid: patch: REDACTED/);
     expect(out).not.toMatch(SECRET_VALUE);
   });
 

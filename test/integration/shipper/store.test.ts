@@ -1,4 +1,5 @@
-import { appendFileSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { assertShortened, buildEvent } from '../../collectors/large-events.ts';
 import { ShipProcess } from '../../shipper/process.ts';
@@ -71,6 +72,67 @@ test('a replaced token is used without a restart, and a store that echoes a toke
   expect(shipper.output).not.toContain('hush');
 });
 
+test('headers are reread and never logged, and an unusable file is named', async () => {
+  store.reply = (_, { authorization }) => ({
+    status: authorization === 'Basic new-hush' ? 200 : 401,
+    body: authorization?.slice(6) ?? '',
+  });
+  const file = folder.write('store/headers', 'Authorization: Basic old-hush');
+  write(EVENT);
+  await shipper.start();
+  await eventually(() => expect(shipper.output).toContain(`--headers-file ${file}`));
+  folder.write('store/headers', 'Authorization=Basic%20old-hush');
+  await eventually(() => expect(shipper.output).toMatch(/401 .*store\/headers/));
+  folder.write('store/headers', 'Authorization=Basic%20new-hush');
+  await waitForEvent();
+  expect(shipper.output).not.toContain('hush');
+});
+
+test('a store that requires a client certificate gets it, and its CA may be in DER', async () => {
+  store.close();
+  store = await OtlpStore.start({
+    ...authority.issue('store', ['127.0.0.1']),
+    ca: authority.ca,
+    requestCert: true,
+  });
+  const { cert, key } = authority.issue('edge-1');
+  folder.write('store/tls.crt', cert);
+  folder.write('store/tls.key', key);
+  writeFileSync(`${root}/ca.crt`, new X509Certificate(authority.ca).raw);
+  write(EVENT);
+  await shipper.start(`--store=${store.url}`);
+  await waitForEvent();
+});
+
+test("records have the time of sending, by the store's clock if the node's is wrong, and a stop sends the last one", async () => {
+  const [startMs, aheadMs] = [Date.now(), 30 * 86_400_000];
+  store.reply = () => ({ status: 200, headers: { date: new Date(Date.now() + aheadMs).toUTCString() } });
+  write(`${EVENT}\n${EVENT}`);
+  await shipper.start();
+  await eventually(() => expect(store.records).toHaveLength(2));
+  write(EVENT);
+  await shipper.stop();
+  const [first, second, third] = store.records.map(({ times }) => times) as [bigint[], bigint[], bigint[]];
+  expect([first[1], ...second]).toEqual([first[0], first[0]! + 1n, first[0]! + 1n]);
+  for (const ms of [Number(first[0]) / 1e6, Number(third[0]) / 1e6 - aheadMs]) {
+    expect(ms).toBeGreaterThan(startMs - 2000);
+    expect(ms).toBeLessThanOrEqual(Date.now());
+  }
+});
+
+test.each([
+  ['/otlp', 'gzip', ['gzip']],
+  ['/insert/opentelemetry', 'zstd', ['zstd']],
+  ['/insert/opentelemetry', 'gzip', ['zstd', 'gzip']],
+])('a store at %s that accepts %s gets %j', async (path, accepted, sent) => {
+  store.reply = (_, headers) => ({ status: headers['content-encoding'] === accepted ? 200 : 400 });
+  write(EVENT);
+  await shipper.start(`--store=${store.url}${path}`);
+  await waitForEvent();
+  await shipper.stop();
+  expect(store.requests.map(({ headers }) => headers['content-encoding'])).toEqual(sent);
+});
+
 test('a store with an unknown certificate gets no request', async () => {
   write(EVENT);
   await shipper.start(`--ca-file=${folder.write('other.crt', createAuthority('other').ca)}`);
@@ -105,13 +167,14 @@ test('a partial success is set aside in a file that filter reads, and deleting t
     headers: { 'content-type': 'application/x-protobuf' },
     body: Buffer.from([10, 2, 8, 1]),
   });
-  write(EVENT);
+  const batch = `${EVENT}\n${buildEvent('other')}`;
+  write(batch);
   await shipper.start();
-  await eventually(async () => expect(await shipper.readMetric('set_aside_events_total')).toBe(1));
-  expect([store.requests.length, await shipper.readMetric('set_aside_bytes')]).toEqual([1, EVENT.length + 1]);
+  await eventually(async () => expect(await shipper.readMetric('set_aside_events_total')).toBe(2));
+  expect([store.requests.length, await shipper.readMetric('set_aside_bytes')]).toEqual([1, batch.length + 1]);
   const setAside = `${root}/var/lib/audit-log-shipper/set-aside`;
   const file = `${setAside}/${readdirSync(setAside)[0]}`;
-  expect((await run(['filter', file])).out).toBe(`${EVENT}\n`);
+  expect((await run(['filter', file])).out).toBe(`${batch}\n`);
   rmSync(file);
   expect(await shipper.readMetric('set_aside_bytes')).toBe(0);
 });

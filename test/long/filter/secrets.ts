@@ -16,8 +16,11 @@ export async function assertFiltersSecrets(collector: Collector, forms: readonly
     for (const keepsEnv of [false, true])
       assertRedacted(lines, await filter(lines, form, keepsEnv), keepsEnv);
   const any = new RegExp(`${SECRET_VALUE.source}|${ENV_VALUE.source}`, 'g');
+  // A line that is cut before its user is no event for a collector.
   const cut = lines.flatMap((line) =>
-    [...line.matchAll(any)].map((match) => line.slice(0, match.index + match[0].length)),
+    [...line.matchAll(any)]
+      .filter(({ index }) => index > line.indexOf('"user":'))
+      .map((match) => line.slice(0, match.index + match[0].length)),
   );
   for (const answer of await filter(cut, 'text')) {
     assert.equal(answer.search(any), -1, answer);

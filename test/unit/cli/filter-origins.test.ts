@@ -93,3 +93,10 @@ test('a user agent is found by its first word, which is not a prefix of other ve
   const { out } = await run(['filter', '--user-agent', 'kubectl/v1.36.3'], { stdin });
   expect(JSON.parse(out)).toHaveProperty('auditID', 'v1.36.3');
 });
+
+test('a row shows its file if only another log names its cluster', async () => {
+  const named = folder.write('mixed/east.json', JSON.stringify({ _msg: FIRST, 'k8s.cluster.name': 'east' }));
+  const plain = folder.write('mixed/west.log', SECOND);
+  const { out } = await run(['filter', named, plain, '-o', 'table']);
+  expect(readOrigins(out).sort()).toEqual([plain, 'east']);
+});

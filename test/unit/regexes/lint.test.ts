@@ -1,5 +1,7 @@
 import { Linter } from 'eslint';
-import { ENV_PATTERNS, HAS_ENV } from '../../../src/logs/redaction/rules.ts';
+import { KNOWN_OPENING } from '../../../src/logs/redaction/errors.ts';
+import { EXPRESSIONS } from '../../../src/logs/redaction/passwords.ts';
+import { SECRET_MARK } from '../../../src/logs/redaction/candidates.ts';
 import { HEAD, TAIL } from '../../../src/logs/search/skim.ts';
 
 /** Returns the IDs of the ESLint rules that reject this expression in src/. */
@@ -32,7 +34,7 @@ test('the expressions that skim a log line run in linear time', async () => {
   expect(await lintExpression(`[${String(HEAD)}, ${String(TAIL)}]`)).toEqual([]);
 });
 
-test('the expressions that blank env run in linear time', async () => {
-  const expressions = [HAS_ENV, ...ENV_PATTERNS.map(({ source }) => source)].map((each) => new RegExp(each));
+test('the expressions of the redaction run in linear time', async () => {
+  const expressions = [new RegExp(KNOWN_OPENING), SECRET_MARK, ...Object.values(EXPRESSIONS)];
   expect(await lintExpression(`[${expressions.join()}]`)).toEqual([]);
 });

@@ -75,7 +75,7 @@ test('a pass that a rotation overtakes copies nothing, and has not reached the e
   const sink = {
     hasRoom: () => true,
     append: (lines: Buffer[]) => copied.push(...lines),
-    onDamage: ignore,
+    pause: () => Promise.resolve(),
     onGap: ignore,
   };
   await reader.copy([log], () => [log], sink);
@@ -111,12 +111,12 @@ test('only its owner can read the queue, whose events are not redacted yet', asy
   expect(paths.map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o600]);
 });
 
-test('a damaged compressed file blocks no later one', async () => {
+test('a damaged compressed file is a gap, and blocks no later one', async () => {
   using rig = new Rig();
   writeFileSync(join(rig.root, 'logs/audit-2026-12-01T09-00-00.000.log.gz'), 'damaged');
   rig.write(`${A}\n`);
   await rig.ship();
-  expect(rig.stored).toEqual([A]);
+  expect([rig.stored, rig.state.counts.gaps]).toEqual([[A], 1]);
 });
 
 test("only this node's API server counts, and only once it writes to standard output", async () => {

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
-import { LineDecoder, MAX_LINE_BYTES, splitEvents } from '../../../src/shipper/lines.ts';
+import { prepareEvents } from '../../../src/shipper/events.ts';
+import { LineDecoder, MAX_LINE_BYTES } from '../../../src/shipper/lines.ts';
 import { MIN_EVENT_BYTES, shortenEvent } from '../../../src/shipper/shorten.ts';
 import {
   assertShortened,
@@ -8,6 +9,9 @@ import {
   buildUnparsableEvents,
 } from '../../collectors/large-events.ts';
 import { toRecords } from './rig.ts';
+
+const splitEvents = (lines: Buffer) =>
+  prepareEvents(lines, { maxEventBytes: 250_000 }).map(({ bytes }) => String(bytes));
 
 /** Restarts the decoder from its saved state after each chunk. */
 function decode(bytes: Buffer, size: number, isPodLog = true): Buffer {
@@ -66,14 +70,14 @@ test('any bytes give the same whole lines in any chunks, and do not hide the nex
       const log = Buffer.concat([...parts, Buffer.from('\n'), ...toRecords(event, 100)]);
       const output = decode(log, size);
       expect(output.equals(decode(log, log.length))).toBe(true);
-      expect(splitEvents(output.toString()).at(-1)).toBe(event);
+      expect(splitEvents(output).at(-1)).toBe(event);
     }),
   );
 });
 
 test("an event in another event's body stays there", () => {
   const line = buildEvent('outer', { requestObject: JSON.parse(buildEvent('inner')) as unknown });
-  expect(splitEvents(`${line}\n`)).toEqual([line]);
+  expect(splitEvents(Buffer.from(`${line}\n`))).toEqual([line]);
 });
 
 test.each([250_000, 1_900_000])('an event above %d bytes keeps who did what', (bytes) => {

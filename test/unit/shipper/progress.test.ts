@@ -6,13 +6,6 @@ import { ACCEPTED, Rig } from './rig.ts';
 
 const DOWN = { result: 'rejected', reason: '503' } as const;
 
-/** Reports whether a guard whose hold begins now would let go. */
-async function catchesUp(rig: Rig): Promise<boolean> {
-  const startMs = Date.now();
-  for (let pass = 0; pass < 3; pass++) await rig.ship();
-  return Math.round(readShippedMs(rig.state.folder)) >= startMs;
-}
-
 test.each([
   ['accepts the events', ACCEPTED, true],
   ['is down', DOWN, false],
@@ -21,7 +14,7 @@ test.each([
   using rig = new Rig();
   rig.answer = () => answer;
   rig.write('{}\n');
-  expect(await catchesUp(rig)).toBe(isShipped);
+  expect(await rig.catchUp()).toBe(isShipped);
 });
 
 test('deleting the set-aside events ends the hold', async () => {
@@ -30,7 +23,7 @@ test('deleting the set-aside events ends the hold', async () => {
   rig.write('{}\n');
   await rig.ship();
   for (const { id } of rig.state.setAside.segments) rmSync(join(rig.root, `state/set-aside/at-${id}.log`));
-  expect(await catchesUp(rig)).toBe(true);
+  expect(await rig.catchUp()).toBe(true);
 });
 
 test('events that a full disk keeps in their file are not shipped', async () => {
@@ -58,7 +51,7 @@ test('a log that is no longer selected does not keep the others from counting as
   await rig.ship();
   rig.source = 'logs/audit.log';
   rig.kill();
-  expect(await catchesUp(rig)).toBe(true);
+  expect(await rig.catchUp()).toBe(true);
 });
 
 describe('with a clock that the test sets', () => {
@@ -101,11 +94,11 @@ test('while a folder cannot be listed, its log is not shipped, and keeps its pos
   writeFileSync(folder, '');
   await rig.ship();
   rmSync(join(rig.state.folder, 'shipped'));
-  await catchesUp(rig);
+  await rig.catchUp();
   expect(readShippedMs(rig.state.folder)).toBe(0);
   rmSync(folder);
   renameSync(moved, folder);
-  expect([await catchesUp(rig), rig.stored]).toEqual([true, ['{}']]);
+  expect([await rig.catchUp(), rig.stored]).toEqual([true, ['{}']]);
 });
 
 test('given-up events are not shipped before they have been read again and sent', async () => {

@@ -85,3 +85,70 @@ test('a partial success is set aside, and never repeated', async () => {
   await rig.ship();
   expect([rig.stored, rig.readSetAside(), rig.state.counts.setAside]).toEqual([[], lines, 5]);
 });
+
+test('a store that keeps only a part of each batch for a while gets at most one batch set aside', async () => {
+  using rig = new Rig();
+  const lines = build('event', 60, BODY);
+  write(rig, lines);
+  rig.answer = ({ length }) => (length > 1 ? { result: 'partial', reason: '1 rejected' } : INVALID);
+  await rig.ship(30);
+  rig.answer = () => ACCEPTED;
+  await rig.ship();
+  expect(rig.readSetAside().length).toBeLessThan(13);
+  expect([...rig.stored, ...rig.readSetAside()].toSorted()).toEqual(lines.toSorted());
+});
+
+describe('a busy store', () => {
+  const BUSY = { result: 'busy', reason: '429' } as const;
+  const limitBurst = (events: readonly string[]) => (events.join('').length > 200_000 ? BUSY : ACCEPTED);
+
+  test('gets batches below its burst size, and rejects few of them', async () => {
+    using rig = new Rig();
+    const lines = build('event', 100, BODY);
+    write(rig, lines);
+    rig.answer = limitBurst;
+    await rig.ship(16);
+    expect(rig.stored).toEqual(lines);
+  });
+
+  test('gets an event above its burst size in a shortened form', async () => {
+    using rig = new Rig();
+    const large = buildEvent('large', { requestObject: { data: 'a'.repeat(220_000) } });
+    write(rig, [large, ...build('after', 3)]);
+    rig.answer = limitBurst;
+    await rig.ship(20);
+    expect([rig.stored.length, rig.state.counts.shortened]).toEqual([4, 1]);
+  });
+
+  test('gets the events that follow one that it never accepts, and that event stays in the queue', async () => {
+    using rig = new Rig();
+    rig.answer = (events) => (events.join().includes('poison') ? BUSY : ACCEPTED);
+    write(rig, [buildEvent('poison'), ...build('after', 3)]);
+    await rig.ship(20);
+    expect([rig.stored.toSorted(), rig.readSetAside()]).toEqual([build('after', 3), []]);
+    expect(rig.state.unsent.bytes).toBeGreaterThan(0);
+  });
+
+  test('gets every event unchanged after an outage, and then large batches again', async () => {
+    using rig = new Rig();
+    const lines = build('event', 3000);
+    write(rig, lines);
+    rig.answer = () => BUSY;
+    await rig.ship(200);
+    const sizes: number[] = [];
+    rig.answer = ({ length }) => (sizes.push(length), ACCEPTED);
+    await rig.ship();
+    expect(rig.stored.toSorted()).toEqual(lines.toSorted());
+    expect(sizes.length).toBeLessThan(200);
+  });
+});
+
+test('an event of backslashes above the limit for memory keeps no later event from the store', async () => {
+  using rig = new Rig();
+  const env = Array<object>(6).fill({ name: 'A', value: '\\'.repeat(3e6) });
+  const huge = buildEvent('huge', { requestObject: { spec: { containers: [{ env }] } } });
+  write(rig, [huge, buildEvent('next')]);
+  await rig.ship();
+  expect(rig.stored).toEqual([expect.stringContaining('"auditID":"huge"'), buildEvent('next')]);
+  assertShortened(buildEvent('huge'), rig.stored[0]!);
+});

@@ -13,11 +13,12 @@ import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { createLogger } from '../../../src/framework/observability/logger.ts';
 import { Copier } from '../../../src/shipper/copier.ts';
+import { readShippedMs } from '../../../src/shipper/progress.ts';
 import { Sender, type Answer } from '../../../src/shipper/sender.ts';
 import { State } from '../../../src/shipper/state.ts';
 
 export const POD_LOG = 'kube-system_kube-apiserver-node-1_0a1b/kube-apiserver/0.log';
-export const ACCEPTED = { result: 'accepted' } as const;
+export const ACCEPTED = { result: 'accepted', reason: '' } as const;
 export const INVALID = { result: 'invalid', reason: '400' } as const;
 
 /** Wraps a line as containerd does, in pieces of `size` bytes. */
@@ -99,6 +100,13 @@ export class Rig implements Disposable {
     this.copier.save();
   }
 
+  /** Reports whether a guard whose hold begins now would let go. */
+  async catchUp(): Promise<boolean> {
+    const startMs = Date.now();
+    for (let pass = 0; pass < 3; pass++) await this.ship();
+    return Math.round(readShippedMs(this.state.folder)) >= startMs;
+  }
+
   readSetAside(): string[] {
     const folder = join(this.root, 'state/set-aside');
     return readdirSync(folder).flatMap((name) =>
@@ -121,8 +129,10 @@ export class Rig implements Disposable {
       logger,
       signal,
       onCopied: () => undefined,
+      waitForSender: () => Promise.resolve(),
     });
-    const send = (events: readonly string[]) => {
+    const send = (batch: readonly Buffer[]) => {
+      const events = batch.map(String);
       const answer = this.answer(events);
       if (answer.result === 'accepted') this.stored.push(...events);
       return Promise.resolve(answer);

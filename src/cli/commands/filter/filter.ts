@@ -86,7 +86,7 @@ export function addFilter(program: Command, io: Io, finish: Finish): void {
         'print a configuration that applies the policy in a log collector',
       ).choices(COLLECTORS),
     )
-    .option('--keep-env', "with --for: do not blank the values of containers' env")
+    .option('--keep-env', 'with --for: do not blank the values of env, or passwords in commands and queries')
     .addHelpText('after', help(io.programName))
     .action(async (paths: string[], options: Options) => finish(await run(paths, options, io)));
 }

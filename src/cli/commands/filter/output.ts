@@ -14,6 +14,9 @@ import type { Progress } from '../../output/progress.ts';
 import { Table } from '../../output/table.ts';
 import { printableJson } from '../../output/terminal.ts';
 
+/** Logs in several folders may be of several clusters, even if no event says so. */
+type Layout = Omit<RowFile, 'name'> & { hasFolders: boolean };
+
 /** Collects lines and table rows, and writes them once per chunk of input. */
 export class Output {
   readonly #io: Io;
@@ -24,13 +27,15 @@ export class Output {
   #hasHeader = false;
   #hasClusterColumn = false;
   readonly #isWide: boolean;
-  readonly #showsFiles: boolean;
+  readonly #hasFiles: boolean;
+  readonly #hasFolders: boolean;
   /** Whether rows had already been printed when a second cluster appeared. */
   hasSecondHeader = false;
 
-  constructor(io: Io, progress: Progress, clusters: Clusters, { isOrigin, isWide }: Omit<RowFile, 'name'>) {
+  constructor(io: Io, progress: Progress, clusters: Clusters, { hasFolders, isOrigin, isWide }: Layout) {
     this.#table = new Table(isWide ? WIDE_COLUMNS : COLUMNS, 2);
-    this.#showsFiles = isOrigin;
+    this.#hasFiles = isOrigin;
+    this.#hasFolders = hasFolders;
     this.#io = io;
     this.#progress = progress;
     this.#clusters = clusters;
@@ -50,7 +55,8 @@ export class Output {
 
   #addRows(rows: readonly Row[]): void {
     const clusters = this.#clusters;
-    const hasFiles = this.#showsFiles && clusters.hasUnnamed;
+    const hasFiles =
+      clusters.hasUnnamed && (this.#hasFolders || (this.#hasFiles && clusters.first !== undefined));
     if ((clusters.hasSeveral || hasFiles) && !this.#hasClusterColumn && !this.#isWide) {
       this.#table = new Table(hasFiles ? FILE_COLUMNS : CLUSTER_COLUMNS, 2);
       this.#hasClusterColumn = true;

@@ -42,7 +42,7 @@ export function checkStore(text: string): void {
   const { href, origin, pathname } = parseStore(text);
   if (href !== origin + pathname || /[\s$]/.test(text))
     throw new UsageError(
-      '--store must have no user, password, query, space or "$", because it goes into Git. For a token, see "kubectl audit-policy docs shipping".',
+      '--store must have no user, password, query, space or "$", because it goes into Git. For a login, see "kubectl audit-policy docs shipping".',
     );
 }
 
