@@ -99,7 +99,7 @@ function read<T>(option: string, path: string, content: string, parse: (bytes: B
   } catch (error) {
     const { code, syscall } = error as NodeJS.ErrnoException;
     const problem = syscall === undefined ? `must have ${content}` : `cannot be read (${String(code)})`;
-    // eslint-disable-next-line preserve-caught-error -- the cause may quote the file
+    // The cause may quote the file, so it is left out.
     throw new Error(`${option} ${path} ${problem}`);
   }
 }

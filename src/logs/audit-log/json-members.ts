@@ -16,7 +16,11 @@ const LITERAL = /[\w.+-]+/y;
  * Visits the members of the object or list at `start`, and returns the index after it.
  * @param visit gets the index of a value, and returns the index after that value
  */
-export function visitMembers(text: string, start: number, visit: (key: string, at: number) => number): number {
+export function visitMembers(
+  text: string,
+  start: number,
+  visit: (key: string, at: number) => number,
+): number {
   const isObject = text[start] === '{';
   const close = isObject ? '}' : ']';
   let at = skipSpaces(text, start + 1);
@@ -39,7 +43,7 @@ export function visitMembers(text: string, start: number, visit: (key: string, a
  */
 export function listMembers(text: string): Member[] {
   const members: Member[] = [];
-  const end = visitMembers(text, expect(text, 0, text[0] === '[' ? '[' : '{'), (key, at) => {
+  const end = visitMembers(text, expect(text, 0, text.startsWith('[') ? '[' : '{'), (key, at) => {
     const after = findValueEnd(text, at);
     if (members.push([key, text.slice(at, after)]) > MAX_MEMBERS) throw new RangeError('too many members');
     return after;

@@ -37,26 +37,23 @@ const PLACES = new Map<string, Place>([
   ['openAPIV3Schema', 'kept'],
 ]);
 
+/** The places in which every key leads to the same place. */
+const INSIDE: Partial<Record<Place, Place>> = {
+  containers: 'container',
+  reference: 'kept',
+  kept: 'kept',
+  arguments: 'arguments',
+  annotations: 'annotation',
+};
+
 function enter(place: Place, key: string): Place {
-  switch (place) {
-    case 'containers':
-      return 'container';
-    case 'envOrText':
-    case 'env':
-      if (key === 'name' || key === '$patch') return 'kept';
-      return key === 'valueFrom' ? 'reference' : 'env';
-    case 'reference':
-    case 'kept':
-      return 'kept';
-    case 'arguments':
-      return 'arguments';
-    case 'annotations':
-      return 'annotation';
-    case 'mutation':
-      return key === 'patch' ? 'patch' : 'kept';
-    default:
-      return place === 'container' && key === 'env' ? 'env' : (PLACES.get(key) ?? 'other');
+  if (place === 'env' || place === 'envOrText') {
+    if (key === 'name' || key === '$patch') return 'kept';
+    return key === 'valueFrom' ? 'reference' : 'env';
   }
+  if (place === 'mutation') return key === 'patch' ? 'patch' : 'kept';
+  if (place === 'container' && key === 'env') return 'env';
+  return INSIDE[place] ?? PLACES.get(key) ?? 'other';
 }
 
 /** No object of a real API is this deep, so deeper values stay as they are. */
@@ -122,7 +119,7 @@ function blankCopy(text: string, place: Place, depth: number): string {
 /** kube-apiserver logs a patch as it was sent, and obeys the last of two equal keys. */
 function blankPatch(json: string, depth: number): string {
   const locate = (operation: string, key: string): Place =>
-    decodeString((operation.startsWith('{') && new Map(listMembers(operation)).get(key)) || '')
+    decodeString(operation.startsWith('{') ? (new Map(listMembers(operation)).get(key) ?? '') : '')
       .split('/')
       .slice(1)
       .reduce(enter, 'other');

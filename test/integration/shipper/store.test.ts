@@ -101,7 +101,7 @@ test('a store that requires a client certificate gets it, and its CA may be in D
   writeFileSync(`${root}/ca.crt`, new X509Certificate(authority.ca).raw);
   write(EVENT);
   await shipper.start(`--store=${store.url}`);
-  await waitForEvent();
+  await eventually(() => expect(store.bodies).toEqual([EVENT]));
 });
 
 test("records have the time of sending, by the store's clock if the node's is wrong, and a stop sends the last one", async () => {

@@ -17,7 +17,7 @@ export const WORKLOAD = 'kubectl --kubeconfig edge-1.kubeconfig';
 
 export async function createToken(site: Site): Promise<void> {
   writeFileSync(join(site.dir, 'token'), TOKEN);
-  await site.run(readShellBlock('docs/shipping.md', 'A token'));
+  await site.run(readShellBlock('docs/shipping.md', 'Log in to the store'));
 }
 
 export function waitForReason(site: Site, reason: string): Promise<void> {

@@ -16,7 +16,8 @@ async function play(steps: string) {
   };
   const actions: Record<string, (a: string, b: string) => unknown> = {
     write: () => fs.writeSync(descriptor, `${written[written.push(buildEvent(`${written.length}`)) - 1]}\n`),
-    reopen: (flags = 'a') => reopen(flags),
+    reopen: () => reopen('a'),
+    reopenWithoutAppend: () => reopen('w'),
     ship: () => rig.ship(),
     kill: () => rig.kill(),
     move: (from, to) => fs.renameSync(locate(from), locate(to)),
@@ -68,7 +69,8 @@ test.each([
 });
 
 test('a writer that keeps its offset after a truncation adds no zeros to the store', async () => {
-  const steps = 'move audit.log audit.log.1, reopen w, write, ship, write, ship, truncate audit.log, write';
+  const steps =
+    'move audit.log audit.log.1, reopenWithoutAppend, write, ship, write, ship, truncate audit.log, write';
   expect(await play(steps)).toEqual({ missing: 0, extra: 0, gaps: 1, isShipped: false });
 });
 
