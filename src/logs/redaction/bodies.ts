@@ -109,7 +109,7 @@ function blankWhole(json: string, place: Place, depth: number): string {
 
 function blankCopy(text: string, place: Place, depth: number): string {
   try {
-    return text.startsWith('{') ? blankValue(text, place, depth) : text;
+    return text.startsWith('{') && /env|command|args/.test(text) ? blankValue(text, place, depth) : text;
   } catch (error) {
     if (error instanceof SyntaxError) return text;
     throw error;
