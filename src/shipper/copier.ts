@@ -68,13 +68,13 @@ export class Copier {
     await attempt(() => this.#progress.advance(isComplete && this.hasLog() ? startMs : undefined));
     if (!this.hasLog() && problems.length === 0)
       problems.push(
-        `Found no audit log in ${folders.join(', ')}. Give this node's API server an audit policy, or mount its log's folder and add it with --folder. If the log was deleted, restart the API server. In a fleet, run "enrol" again.`,
+        `Found no audit log in ${folders.join(', ')}. Give this node's API server an audit policy, or mount its log's folder and add it with --folder. If the log was deleted or renamed, restart the API server. In a fleet, run "enrol" again.`,
       );
     return problems;
   }
 
   hasLog(): boolean {
-    return [...this.#readers.values()].some(({ hasEvents, isLive }) => hasEvents && isLive);
+    return [...this.#readers.values()].some((reader) => reader.hasEvents && reader.isLive());
   }
 
   /** Returns the size of the events that the store does not have yet, and the time since which the oldest has waited. */
@@ -106,7 +106,7 @@ export class Copier {
     // A container runtime also keeps writing to a deleted file, but not after its container has ended.
     const hasEnded = isPodLog(path) && (hasLaterContainer(path, found.keys()) || !existsSync(dirname(path)));
     reader.isFinished = hasEnded && reader.isAtEnd;
-    if (found.has(path) || !reader.isAtEnd || (reader.isLive && !hasEnded)) return;
+    if (found.has(path) || !reader.isAtEnd || (reader.isLive() && !hasEnded)) return;
     reader.end(sink);
     this.#readers.delete(path);
     state.logs.delete(path);

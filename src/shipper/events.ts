@@ -1,7 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { createFinder, findCandidates } from '../logs/redaction/candidates.ts';
-import { redactLine } from '../logs/redaction/redact.ts';
-import { EVENT_START, MAX_LINE_BYTES, splitTornLine } from './lines.ts';
+import { redactLine, redactPart } from '../logs/redaction/redact.ts';
+import { condense } from './condense.ts';
+import { EVENT_START, isCondensed, MAX_LINE_BYTES, splitTornLine } from './lines.ts';
 import { shortenEvent } from './shorten.ts';
 
 /** An event that is ready for the store. */
@@ -30,11 +31,16 @@ export function prepareEvents(lines: Buffer, { keepEnv = false, maxEventBytes }:
       events.push({ bytes });
       continue;
     }
-    // If a line has lost its middle, an imitation of an event in its body can look whole.
-    const texts = bytes.length > MAX_LINE_BYTES / 2 ? [bytes.toString()] : splitTornLine(bytes.toString());
-    for (const text of texts) events.push(fit(redactLine(text, keepEnv), maxEventBytes));
+    for (const text of redact(bytes, keepEnv)) events.push(fit(text, maxEventBytes));
   }
   return events;
+}
+
+function redact(line: Buffer, keepsEnv: boolean): string[] {
+  if (isCondensed(line)) return [redactPart(condense(line).toString().trimStart(), keepsEnv)];
+  // If a line has lost its middle, an imitation of an event in its body can look whole.
+  const texts = line.length > MAX_LINE_BYTES / 2 ? [line.toString()] : splitTornLine(line.toString());
+  return texts.map((text) => redactLine(text, keepsEnv));
 }
 
 function fit(text: string, maxBytes: number): Event {

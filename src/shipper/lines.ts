@@ -1,9 +1,10 @@
 import { tryListMembers } from '../logs/audit-log/json-members.ts';
+import { condense, CONDENSED } from './condense.ts';
 
 const NEWLINE = 10;
 const LINE_END = Buffer.from('\n');
 const NOTHING = Buffer.alloc(0);
-/** A longer line loses its middle, which has its bodies. This limits the memory that one event can take. */
+/** A longer event is condensed, and any other line loses its middle. This limits the memory that one event can take. */
 export const MAX_LINE_BYTES = 32 * 2 ** 20;
 
 /** Collects the pieces of one unfinished line. */
@@ -26,7 +27,9 @@ class Pieces {
     this.#pieces.push(Buffer.from(piece));
     this.#bytes += piece.length;
     if (this.#bytes <= MAX_LINE_BYTES) return;
-    const whole = this.take();
+    const line = this.take();
+    const whole = startsWith(line, EVENT_START) || isCondensed(line) ? condense(line) : line;
+    if (whole.length <= MAX_LINE_BYTES * 0.75) return this.add(whole);
     this.add(whole.subarray(0, MAX_LINE_BYTES / 2));
     this.add(whole.subarray(-MAX_LINE_BYTES / 4));
   }
@@ -106,6 +109,9 @@ export class LineDecoder {
 }
 
 export const EVENT_START = '{"kind":"Event","apiVersion":"audit.k8s.io/';
+
+const startsWith = (line: Buffer, text: string): boolean => line.toString('latin1', 0, text.length) === text;
+export const isCondensed = (line: Buffer): boolean => startsWith(line, CONDENSED + EVENT_START);
 
 /** Limits the parsing that a body with many imitations of an event can cause. */
 const MAX_SPLIT_ATTEMPTS = 8;

@@ -6,9 +6,11 @@ import { crc32, createGunzip } from 'node:zlib';
 export interface Position {
   bytes: number;
   crc: number;
+  /** Set only for a file that may still be written. */
+  inode?: string;
 }
 
-const HEAD_BYTES = 1024;
+const TAIL_BYTES = 1024;
 const CHUNK_BYTES = 256 * 1024;
 /** All plain files are read through one buffer, because new buffers would pile up until the next garbage collection. */
 const sharedBuffer = Buffer.allocUnsafe(CHUNK_BYTES);
@@ -18,17 +20,17 @@ export class LogFile implements Disposable {
   position: Position = { bytes: 0, crc: 0 };
   readonly inode: bigint;
   readonly #descriptor: number;
-  readonly #isCompressed: boolean;
+  readonly isCompressed: boolean;
   readonly #firstSize: number;
   #isFinished = false;
   #savedBytes = 0;
-  /** The beginning of what has been copied. */
-  #head: Buffer = Buffer.alloc(0);
+  /** The end of what has been copied. */
+  #tail: Buffer = Buffer.alloc(0);
 
   constructor(path: string) {
     this.#descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
     this.inode = fstatSync(this.#descriptor, { bigint: true }).ino;
-    this.#isCompressed = path.endsWith('.gz');
+    this.isCompressed = path.endsWith('.gz');
     this.#firstSize = this.stat().size;
   }
 
@@ -38,23 +40,28 @@ export class LogFile implements Disposable {
 
   /** For a compressed file, this is the size on disk. */
   countUnread(): number {
-    return this.#isFinished ? 0 : this.stat().size - (this.#isCompressed ? 0 : this.position.bytes);
+    return this.#isFinished ? 0 : this.stat().size - (this.isCompressed ? 0 : this.position.bytes);
+  }
+
+  /** Reports whether this is the very file of a saved position, and not a copy. Version 0.14.0 has saved no inode. */
+  isAt({ bytes, inode = String(this.inode) }: Position): boolean {
+    return !this.isCompressed && inode === String(this.inode) && this.position.bytes >= bytes;
   }
 
   hasGrown(): boolean {
     return this.position.bytes > this.#firstSize;
   }
 
-  /** A truncated file may already have regained its size, but not its beginning. */
+  /** A truncated file may already have regained its size, but not its content. */
   wasTruncated(): boolean {
-    if (this.#isCompressed) return false;
+    if (this.isCompressed) return false;
     const unread = this.countUnread();
-    return unread < 0 || (unread > 0 && !this.#readHead(this.#head.length).equals(this.#head));
+    return unread < 0 || (unread > 0 && !this.#readTail(this.#tail.length).equals(this.#tail));
   }
 
   rewind(): void {
     this.position = { bytes: 0, crc: 0 };
-    this.#head = Buffer.alloc(0);
+    this.#tail = Buffer.alloc(0);
   }
 
   /** A power failure must not make the file shorter than its saved position, which would look like a truncation. */
@@ -79,20 +86,19 @@ export class LogFile implements Disposable {
       if (waiting.length === 0) break;
       [bytes, crc] = [bytes + chunk.length, crc32(chunk, crc)];
     }
-    this.position = match ?? this.position;
-    this.#head = this.#readHead(Math.min(this.position.bytes, HEAD_BYTES));
+    if (match) this.position = { bytes: match.bytes, crc: match.crc };
+    this.#tail = this.#readTail(Math.min(this.position.bytes, TAIL_BYTES));
     return match;
   }
 
   /** Yields the unread bytes. The caller must use each chunk immediately, and then pass it to `advance`. */
   async *read(onDamage: () => void): AsyncGenerator<Buffer> {
     yield* this.#readFrom(this.position.bytes, onDamage);
-    this.#isFinished = this.#isCompressed;
+    this.#isFinished = this.isCompressed;
   }
 
   advance(chunk: Buffer): void {
-    if (this.#head.length < HEAD_BYTES)
-      this.#head = Buffer.concat([this.#head, chunk.subarray(0, HEAD_BYTES - this.#head.length)]);
+    this.#tail = Buffer.concat([this.#tail, chunk.subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES);
     this.position = { bytes: this.position.bytes + chunk.length, crc: crc32(chunk, this.position.crc) };
   }
 
@@ -104,13 +110,13 @@ export class LogFile implements Disposable {
     this.close();
   }
 
-  #readHead(length: number): Buffer {
-    const head = Buffer.allocUnsafe(length);
-    return head.subarray(0, readSync(this.#descriptor, head, { position: 0 }));
+  #readTail(length: number): Buffer {
+    const tail = Buffer.allocUnsafe(length);
+    return tail.subarray(0, readSync(this.#descriptor, tail, { position: this.position.bytes - length }));
   }
 
   async *#readFrom(start: number, onDamage: () => void): AsyncGenerator<Buffer> {
-    if (!this.#isCompressed) {
+    if (!this.isCompressed) {
       yield* this.#readRaw(start, () => sharedBuffer);
       return;
     }

@@ -94,7 +94,7 @@ export function readAnswer({ body, headers, status }: Response, records: number,
   const reason = `${status} ${body.toString()}`;
   if (status === 400 || status === 413) return { result: 'invalid', reason };
   if (status >= 300) {
-    const result = status === 429 || status >= 500 ? 'busy' : 'rejected';
+    const result = status < 400 || status === 401 || status === 404 ? 'rejected' : 'busy';
     return { result, reason, retryAfterMs: readRetryAfter(headers['retry-after'] ?? '', nowMs) };
   }
   const decoded = decodeResponse(body, headers['content-type'] ?? '');

@@ -28,6 +28,10 @@ const EVIDENCE = [
   'the-action',
   'the-page',
   'the-script',
+  'the-variable',
+  'the-program',
+  'the-path',
+  'moved-image',
 ];
 /** What the errors must keep. */
 const CAUSES = ["Policy 'no-urls'", '.data.app.yaml', '"field":"spec.url"', 'already exists'];
@@ -111,6 +115,19 @@ function listOtherRequests(): Request[] {
     ['GET', exec('tool', '--token', 'own-password', 'https://app:own-password@host', 'the-action')],
     ['POST', `${PODS}/web/exec?x=/env/"name":"","value":"&command=cat&command=the-file`],
     ['GET', `${PODS}/web/proxy/the-page?api_key=own-password`],
+    ['POST', exec('sh', '-c', 'cd $PWD; PGPASSWORD=-own-password mysql --password own-password')],
+    ['POST', exec('sh', '-c', 'TOKEN=the-variable; $TOKEN')],
+    ['POST', exec('env', '-u', '--token', 'the-program')],
+    ['GET', `${PODS}/web/proxy/pass=/the-path?a=b`],
+    [
+      'PATCH',
+      `${PODS}/web`,
+      [
+        { op: 'add', path: '/a', value: { env: 1, name: 'a', value: 'moved-image' } },
+        { op: 'move', from: '/a/value', path: '/spec/containers/0/image' },
+      ],
+      'json-patch+json',
+    ],
     ['POST', BINDINGS, binding],
     ['POST', BINDINGS, binding],
     [
@@ -272,7 +289,7 @@ export function assertRedacted(before: readonly string[], after: readonly string
   assert.match(was, SECRET_VALUE);
   assert.match(was, ENV_VALUE);
   assert.doesNotMatch(is, SECRET_VALUE);
-  assert.equal(is.search(ENV_VALUE) >= 0, keepsEnv, is);
+  assert.equal(is.search(ENV_VALUE) >= 0, keepsEnv, after.find((line) => ENV_VALUE.test(line)));
   for (const kept of [...CAUSES, ...EVIDENCE.filter((each) => was.includes(each))])
     assert.ok(is.includes(kept), kept);
   for (const [index, line] of after.entries()) {

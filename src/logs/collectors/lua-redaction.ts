@@ -50,10 +50,14 @@ end
 
 -- A password ends before the first character that a shell interprets.
 local function blank_argument(text, previous)
-  local value = "[%w_.~*!/:@=+%%^#?][%w_.~*!/:@=+%%^#?-]*"
-  if type(previous) == "string" and previous:find("^%-[%w_-]*$") and is_password(previous) then
+  local value = "[%w_.~*!/:@=+%%^#?-]+"
+  local function blank_option(option, word)
+    return is_password(option:match("%S*")) and not word:find("^[-/.]") and option .. REDACTED or nil
+  end
+  if type(previous) == "string" and previous:find("^%-[%w_.-]*$") and is_password(previous) and not text:find("^[-/.]") then
     text = text:gsub("^" .. value, REDACTED)
   end
+  text = text:gsub("%f[^ ](%-%-[%w_.-]+ +[\"']?)(" .. value:gsub("%-]%+$", "]") .. value:gsub("%+$", "*") .. ")", blank_option)
   text = text:gsub("(://[%w_.%%~+-]*:)[%w_.~*!:=+%%^-]+@", "%1" .. REDACTED .. "@")
   local parts, copied = {}, 1
   for at, start in text:gmatch("()=[\"']?()") do
@@ -68,10 +72,12 @@ local function unescape_query(text)
 end
 
 local function blank_query(uri)
-  -- A command that expands such a variable may run its value.
-  for name in unescape_query(uri):gmatch("%$%{?([%w_]+)") do
+  -- These commands may run what looks like a password.
+  local command = unescape_query((uri:gsub("[?&]command=", "\n")))
+  for name in command:gmatch("[\n;&|(\96] *\"?%$%{?([%w_]+)%f[^%w_/]") do
     if is_password(name) then return uri end
   end
+  if command:find("%f[%w]env%s+%-u%s") or command:find("%f[%w]eval%s") and command:find("$", 1, true) then return uri end
   local previous
   return (uri:gsub("([?&][^?&=]*=)([^&]*)", function(name, encoded)
     local text = unescape_query(encoded)
@@ -108,10 +114,9 @@ local function blank_members(value, place, copies)
 end
 
 local function blank_patch(patch, copies)
-  -- A value that the patch moves to another kind of place may be an image or a user by then.
+  -- A value that the patch moves may be an image or a user by then, unless it stays inside env.
   for _, operation in ipairs(patch) do
-    local from = locate(field(operation, "from"))
-    if from ~= "other" and from ~= locate(field(operation, "path")) then return false end
+    if field(operation, "from") and (locate(operation.from) ~= "env" or locate(operation.path) ~= "env") then return false end
   end
   local changed = false
   for _, operation in ipairs(patch) do

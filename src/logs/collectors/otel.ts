@@ -118,12 +118,12 @@ function renderReplacements(
 
 /** A body that could not be parsed is not in the event, so writing the event removes it. */
 const BLANK_SECRETS = `
-set(log.cache["uri"], ${EVENT}["requestURI"]) where ${renderCondition(REDACTION.isConnection, OTTL)} and not IsMatch(${EVENT}["requestURI"], ${quote(patterns.EXPANDS_PASSWORD)})${renderReplacements('uri', 'blanked uri', patterns.URI_REPLACEMENTS)}
-set(${EVENT}["requestURI"], log.cache["blanked uri"]) where log.cache["uri"] != nil
+merge_maps(log.cache, ExtractPatterns(${EVENT}["requestURI"], "^(?P<address>[^?]*)(?P<query>[?].*)"), "upsert") where ${renderCondition(REDACTION.isConnection, OTTL)} and not IsMatch(${EVENT}["requestURI"], ${quote(patterns.RUNS_PASSWORD)})${renderReplacements('query', 'blanked query', patterns.QUERY_REPLACEMENTS)}
+set(${EVENT}["requestURI"], Concat([log.cache["address"], log.cache["blanked query"]], "")) where log.cache["query"] != nil
 set(log.cache["workload"], ${EVENT}) where ${EVENT}["level"] != "Metadata" and ${renderCondition(REDACTION.isWorkload, OTTL)} and IsMatch(log.body, ${quote(patterns.MAY_HAVE_SECRET)})
 set(log.cache["redacted"], true) where log.cache["workload"] != nil and log.cache["head"] != nil
 keep_keys(log.cache["workload"], ["requestObject", "responseObject", "annotations"]) where log.cache["workload"] != nil
-set(log.cache["bodies"], String(log.cache["workload"])) where log.cache["workload"] != nil and not IsMatch(log.body, ${quote(patterns.MOVES_ENV)})${renderReplacements('bodies', 'blanked', patterns.BODY_REPLACEMENTS)}
+set(log.cache["bodies"], String(log.cache["workload"])) where log.cache["workload"] != nil and not IsMatch(String(log.cache["workload"]), ${quote(patterns.MOVES_VALUE)})${renderReplacements('bodies', 'blanked', patterns.BODY_REPLACEMENTS)}
 set(log.cache["unreadable"], true) where log.cache["bodies"] != nil
 set(log.cache["parsed"], ParseJSON(log.cache["blanked"])) where log.cache["bodies"] != nil
 merge_maps(${EVENT}, log.cache["parsed"], "upsert") where log.cache["parsed"] != nil

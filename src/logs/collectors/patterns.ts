@@ -3,7 +3,7 @@ import { PASSWORD_NAME } from '../redaction/passwords.ts';
 
 /**
  * The OpenTelemetry Collector and Vector cannot walk through a body, so they redact with these patterns for Go and Rust. A pattern cannot
- * tell `env` from its imitation, so it sees only the bodies of workloads, as JSON with sorted keys, or only the address of a connection.
+ * tell `env` from its imitation, so it sees only the bodies of workloads, as JSON with sorted keys, or only the query of a connection.
  */
 
 export const WORKLOADS = [
@@ -15,8 +15,8 @@ export type Replacement = readonly [pattern: string, replacement: string];
 
 /** Selects the bodies that can have something to blank. */
 export const MAY_HAVE_SECRET = String.raw`(?:env|command|args)["\\/]`;
-/** A value that a JSON patch moves out of `env` may be an image or a command by then. */
-export const MOVES_ENV = '"from":"[^"]*/env';
+/** A value that a JSON patch moves may be an image or a command by then. */
+export const MOVES_VALUE = '"from":"[^"]*",(?:.*,)?"op":"(?:move|copy)"';
 
 const TEXT = String.raw`(?:[^"\\]|\\.)`;
 /** A character of a string in JSON that is itself in a string, as in `last-applied-configuration`. */
@@ -34,19 +34,20 @@ function blankEnv(quote: string, text: string): Replacement[] {
   ];
 }
 
-/** A password ends before the first character that a shell interprets. */
-const LETTER = String.raw`[\w.~*!/:@=+%^#?]`;
-const URL_LETTER = '(?:[\\w.~*!/:@=]|%(?:2[135ABF]|3[ADF]|40|5E|7E))';
-const OPTION = String.raw`--?[\w-]*${PASSWORD_NAME}`;
+/** A password ends before the first character that a shell interprets. After an option, a path or another option is no password. */
+const LETTER = String.raw`[\w.~*!/:@=+%^#?-]`;
+const FIRST_LETTER = String.raw`[\w~*!:@=+%^#?]`;
+const QUERY_LETTER = String.raw`(?:[\w.~*!/:@=-]|%(?:2[135ABF]|3[ADF]|40|5E|7E))`;
+const FIRST_QUERY_LETTER = String.raw`(?:[\w~*!:@=]|%(?:2[135AB]|3[ADF]|40|5E|7E))`;
+const OPTION = String.raw`--?[\w.-]*${PASSWORD_NAME}`;
+const BLANK = `\${1}${REDACTED}`;
 
 export const BODY_REPLACEMENTS: readonly Replacement[] = [
   ...blankEnv('"', TEXT),
   ...blankEnv(String.raw`\\"`, INNER_TEXT),
   [String.raw`(://[\w.%~+-]*:)[\w.~*!:=+%^-]+@`, `\${1}${REDACTED}@`],
-  [
-    String.raw`(?i)(${PASSWORD_NAME}=(?:\\"|')?|"${OPTION}\\?",\\?")${LETTER}(?:${LETTER}|-)*`,
-    `\${1}${REDACTED}`,
-  ],
+  [String.raw`(?i)(${PASSWORD_NAME}=(?:\\"|')?)${LETTER}+`, BLANK],
+  [String.raw`(?i)("${OPTION}\\?",\\?"| ${OPTION} +(?:\\"|')?)${FIRST_LETTER}${LETTER}*`, BLANK],
 ];
 
 const VALUE_FROM = String.raw`\{(?:[^{}]|\{[^{}]*\})*\}`;
@@ -55,16 +56,17 @@ const VARIABLE = String.raw`\{(?:(?:"(?:[$]patch|name)":"${TEXT}*"|"value":(?:"(
 export const BLANKED_ENV = String.raw`"env":\[(?:${VARIABLE},?)*\]`;
 export const ANY_ENV = String.raw`"env":[\[{]`;
 
-export const URI_REPLACEMENTS: readonly Replacement[] = [
+export const QUERY_REPLACEMENTS: readonly Replacement[] = [
   [
     String.raw`(?i)((?:://|%3A%2F%2F)[\w.~-]*(?::|%3A))(?:[\w.~*!=-]|%(?:2[15AB]|3[AD]|5E))+(@|%40)`,
     `\${1}${REDACTED}\${2}`,
   ],
+  [`(?i)(${PASSWORD_NAME}(?:=|%3D)(?:%22|%27)?)${QUERY_LETTER}+`, BLANK],
   [
-    `(?i)(${PASSWORD_NAME}(?:=|%3D)(?:%22|%27)?|command=${OPTION}&command=)${URL_LETTER}(?:${URL_LETTER}|-)*`,
-    `\${1}${REDACTED}`,
+    `(?i)(command=${OPTION}&command=|[+]${OPTION}[+]+(?:%22|%27)?)${FIRST_QUERY_LETTER}${QUERY_LETTER}*`,
+    BLANK,
   ],
 ];
 
-/** A command that expands such a variable may run its value. */
-export const EXPANDS_PASSWORD = String.raw`(?i)(?:[$]|%24)(?:\{|%7B)?\w*${PASSWORD_NAME}`;
+/** These commands may run what looks like a password. */
+export const RUNS_PASSWORD = String.raw`(?i)(?:command=|%3B|%26|%7C|%28|%60|%0A)[+]*(?:%22)?%24(?:%7B)?\w*${PASSWORD_NAME}(?:$|[+&]|%22|%7D|%3B)|\benv(?:[+]|&command=)-u[+&]|\beval[+].*%24`;

@@ -87,11 +87,12 @@ const renderReplacements = (name: string, replacements: readonly patterns.Replac
     .join('');
 
 const BLANK_SECRETS = `
-  uri = string(event.requestURI) ?? ""
-  if ${renderCondition(REDACTION.isConnection, VRL)} && uri != "" && !match(uri, ${toRegex(patterns.EXPANDS_PASSWORD)}) {${renderReplacements('uri', patterns.URI_REPLACEMENTS)}
-    event.requestURI = uri
+  uri = parse_regex(string(event.requestURI) ?? "", r'^(?P<address>[^?]*)(?P<query>[?].*)') ?? {}
+  query = string(uri.query) ?? ""
+  if ${renderCondition(REDACTION.isConnection, VRL)} && query != "" && !match(query, ${toRegex(patterns.RUNS_PASSWORD)}) {${renderReplacements('query', patterns.QUERY_REPLACEMENTS)}
+    event.requestURI = (string(uri.address) ?? "") + query
   }
-  if ${renderCondition(REDACTION.isWorkload, VRL)} && match(message, ${toRegex(patterns.MAY_HAVE_SECRET)}) && !match(message, ${toRegex(patterns.MOVES_ENV)}) {
+  if ${renderCondition(REDACTION.isWorkload, VRL)} && match(message, ${toRegex(patterns.MAY_HAVE_SECRET)}) && !match(encode_json(event.requestObject), ${toRegex(patterns.MOVES_VALUE)}) {
     bodies = encode_json(filter(event) -> |key, _value| { includes(["requestObject", "responseObject", "annotations"], key) })${renderReplacements('bodies', patterns.BODY_REPLACEMENTS)}
     blanked = object(parse_json(bodies) ?? null) ?? {}
     event = merge(event, blanked)

@@ -118,14 +118,17 @@ function blankCopy(text: string, place: Place, depth: number): string {
 
 /** kube-apiserver logs a patch as it was sent, and obeys the last of two equal keys. */
 function blankPatch(json: string, depth: number): string {
+  const read = (operation: string, key: string) =>
+    operation.startsWith('{') ? new Map(listMembers(operation)).get(key) : undefined;
   const locate = (operation: string, key: string): Place =>
-    decodeString(operation.startsWith('{') ? (new Map(listMembers(operation)).get(key) ?? '') : '')
+    decodeString(read(operation, key) ?? '')
       .split('/')
       .slice(1)
       .reduce(enter, 'other');
-  // A value that the patch moves to another kind of place may be an image or a user by then.
+  // A value that the patch moves may be an image or a user by then, unless it stays inside env.
   const isMoving = listMembers(json).some(
-    ([, each]) => locate(each, 'from') !== 'other' && locate(each, 'from') !== locate(each, 'path'),
+    ([, each]) =>
+      read(each, 'from') !== undefined && (locate(each, 'from') !== 'env' || locate(each, 'path') !== 'env'),
   );
   if (isMoving) return json;
   return changeMembers(json, (operation) => {

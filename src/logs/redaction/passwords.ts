@@ -3,13 +3,14 @@ import { REDACTED } from './marks.ts';
 /** A variable, an option, a header or a parameter has a password if its name ends in one of these, in any letter case. */
 export const PASSWORD_NAMES = [
   ...['password', 'passwd', 'passphrase', 'pass', 'pwd', 'token', 'secret'],
-  ...['credentials', 'credential', 'authorization', '_auth', '_key'],
-  ...['api', 'access', 'secret', 'private', 'account'].flatMap((word) => [`${word}key`, `${word}-key`]),
+  ...['credentials', 'credential', 'authorization', '_auth', '_key', '-key'],
+  ...['api', 'access', 'secret', 'private', 'account'].map((word) => `${word}key`),
 ];
 export const PASSWORD_NAME = `(?:${PASSWORD_NAMES.join('|')})`;
 
 /** These expressions see a command's arguments joined by NUL, which no argument of a running program can contain. */
-const NAME = String.raw`[\w-]{0,40}${PASSWORD_NAME}`;
+const NAME = String.raw`[\w.-]{0,60}${PASSWORD_NAME}`;
+const SCHEME = String.raw`[a-z][\w-]{0,20} `;
 const QUOTE = String.raw`\\?["']`;
 
 /** After these, the word that looks like an option's value is the program to run, as in `env -u --token reboot`. */
@@ -18,33 +19,39 @@ const BEFORE_PROGRAM = String.raw`\b(?:env|exec|flock|sudo|time|xargs)(?:[ \0]-[
 /** What comes directly before a password. */
 const LEADS = [
   String.raw`${PASSWORD_NAME}=(?<=(\w{1,80})=)`,
-  String.raw`(?<=^|[\s\0])(?<!${BEFORE_PROGRAM})(?:--?(?!-?(?:no|ask|with|show)-)${NAME}[ \0](?!-)|password (?='))`,
-  String.raw`(?<=^|\0|(?:-H|--header)[ =]?["']?)${NAME}: ?(?:[a-z]{1,10} |(?![a-z]{1,10} ))`,
-  String.raw`[{,] ?\\?"${NAME}\\?": ?(?=\\?")`,
+  String.raw`(?<=^|[\s\0])(?<!${BEFORE_PROGRAM})(?:--?(?!-?(?:no|ask|with|show)-)${NAME}(?:[ \t\0]|\\\n){1,20}(?![-/.])|password (?='))`,
+  String.raw`(?<=^|\0|(?:-[a-z]{0,5}H|--header)[ =]?["']?)${NAME}: ?(?:${SCHEME}|(?!${SCHEME}))`,
+  String.raw`[{,]\s{0,20}\\?"${NAME}\\?": ?(?=\\?")`,
 ].join('|');
 
 /**
  * Any argument can be a script, so a password ends before the first character with which a shell could start a command. Inside a script,
- * that includes everything that can split a word. Only the variables that follow `env` are never a script.
+ * that includes everything that can split a word outside single quotes. Only the variables that follow `env` are never a script.
  */
 const STOPS = String.raw`\s\0;|&<>()\x60{`;
 const VALUES = [
   String.raw`(?<=^(?:/usr/bin/)?env(?:\0\w{1,80}=[^\0]{0,200}){0,8}\0\w{1,80}=)[^\0]+`,
   String.raw`(?<=(?:^|\0)[\w.:/=-]{0,100})(?!["'\\]|\$[a-z_])[^${STOPS}]+(?<!\$)`,
+  String.raw`(?<=')[^${STOPS}"']{1,200}(?=')`,
   String.raw`[^${STOPS}}$,"'\\]+`,
 ].join('|');
 
-const USER_PART = String.raw`[^${STOPS}/?#\\"'@]`;
+/** A password may have an unescaped slash, but digits before a slash are a port. */
+const USER_PART = String.raw`[^${STOPS}\\"'@]`;
+const HAS_USER_PART = String.raw`(?=[^\s\0/?#\\]{1,2000}@(?!sha256:)|(?<=:)(?!\d*[/?#])[^\s\0\\@]{1,200}@(?!sha256:))`;
 
 /* eslint-disable no-restricted-syntax -- these expressions consist of constants, and a test lints them */
 export const EXPRESSIONS = {
   any: new RegExp(`${PASSWORD_NAME}|@`, 'i'),
   named: new RegExp(`((?:${LEADS})(?:${QUOTE})?)(${VALUES})`, 'gi'),
   /** A variable that is expanded anywhere but in the place of a password. */
-  expansion: new RegExp(String.raw`\$(?<!(?:${LEADS}|:)(?:${QUOTE})?\$)\{?(\w{1,80})`, 'gi'),
+  expansion: new RegExp(
+    String.raw`(?:\$(?<!(?:${LEADS}|:)(?:${QUOTE})?\$)\{?|printenv[ \0])(\w{1,80})`,
+    'gi',
+  ),
   /** A web address can also have a token in place of the user. */
   inUrl: new RegExp(
-    String.raw`(:\/\/(?:[\w.%~@+-]{0,100}:|(?<=https?:\/\/)(?![^/:@]{0,200}:)))(?=[^\s\0/?#\\]{1,2000}@(?!sha256:))(?!\$[a-z_{(])${USER_PART}+(?:@${USER_PART}*(?=@)){0,4}`,
+    String.raw`(:\/\/(?:[\w.%~@+-]{0,100}:|(?<=https?:\/\/)(?![^/:@]{0,200}:)))${HAS_USER_PART}(?!\$[a-z_{(])${USER_PART}+(?:@[^${STOPS}/?#\\"'@]*(?=@)){0,4}`,
     'gi',
   ),
   parameter: new RegExp(`${PASSWORD_NAME}$|^(?:key|sig|signature)$`, 'i'),

@@ -104,8 +104,8 @@ test('a store that requires a client certificate gets it, and its CA may be in D
   await eventually(() => expect(store.bodies).toEqual([EVENT]));
 });
 
-test("records have the time of sending, by the store's clock if the node's is wrong, and a stop sends the last one", async () => {
-  const [startMs, aheadMs] = [Date.now(), 30 * 86_400_000];
+test("records have the time of sending, by the store's clock if the node's is ahead, and a stop sends the last one", async () => {
+  const [startMs, aheadMs] = [Date.now(), -3_600_000];
   store.reply = () => ({ status: 200, headers: { date: new Date(Date.now() + aheadMs).toUTCString() } });
   write(`${EVENT}\n${EVENT}`);
   await shipper.start();
@@ -118,6 +118,18 @@ test("records have the time of sending, by the store's clock if the node's is wr
     expect(ms).toBeGreaterThan(startMs - 2000);
     expect(ms).toBeLessThanOrEqual(Date.now());
   }
+});
+
+test('a proxy with a clock in 1970 does not date the events', async () => {
+  const startNs = BigInt(Date.now()) * 1_000_000n;
+  store.reply = () => ({
+    status: store.requests.length === 0 ? 502 : 200,
+    headers: { date: new Date(1000).toUTCString() },
+  });
+  write(EVENT);
+  await shipper.start();
+  await waitForEvent();
+  expect(store.records[0]!.times[0]).toBeGreaterThan(startNs);
 });
 
 test.each([

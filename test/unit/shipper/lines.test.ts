@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import { condense } from '../../../src/shipper/condense.ts';
 import { prepareEvents } from '../../../src/shipper/events.ts';
 import { LineDecoder, MAX_LINE_BYTES } from '../../../src/shipper/lines.ts';
 import { MIN_EVENT_BYTES, shortenEvent } from '../../../src/shipper/shorten.ts';
@@ -97,13 +98,53 @@ test('every event fits the smallest limit', () => {
   }
 });
 
-test('a line above the limit for memory loses only its bodies', () => {
-  const line = buildEvent('huge', {
-    responseObject: { items: Array(MAX_LINE_BYTES / 1024 + 9000).fill({ a: 'a'.repeat(999) }) },
-  });
-  const read = decode(Buffer.from(`${line}\n`), 2 ** 23, false).toString();
+test.each([
+  [
+    'many items',
+    { responseObject: { items: Array(MAX_LINE_BYTES / 1024 + 9000).fill({ a: 'a'.repeat(999) }) } },
+  ],
+  [
+    'a long uid, and a body that imitates a result',
+    {
+      objectRef: { resource: 'pods', uid: '"'.repeat(9e6), apiGroup: 'apps' },
+      requestObject: {
+        metadata: { uid: '"'.repeat(9e6) },
+        responseStatus: { code: 403 },
+        stageTimestamp: '2001',
+      },
+    },
+  ],
+])('a line above the limit for memory keeps its own fields: %s', (_, fields) => {
+  const line = buildEvent('huge', fields);
+  const read = decode(Buffer.from(`${line}\n`), 2 ** 24 + 2 ** 20, false);
   expect(read.length).toBeLessThan(line.length);
-  expect(shortenEvent(read.slice(0, -1), 250_000)).toBe(shortenEvent(line, 250_000));
+  const [sent] = splitEvents(read);
+  assertShortened(line, sent!);
+  expect(JSON.parse(sent!)).not.toHaveProperty('requestObject');
+});
+
+test('an event that is condensed at any place keeps everything but its bodies', async () => {
+  const texts = fc.string({ unit: fc.constantFrom('"', '\\', '\u0001', '{', ']', 'u', 'é', ':') });
+  await fc.assert(
+    fc.property(fc.jsonValue({ stringUnit: 'binary' }), texts, fc.nat(), (body, text, length) => {
+      const fields = {
+        userAgent: text,
+        responseStatus: { code: 422, details: { causes: [{ text }, body] } },
+      };
+      const line = Buffer.from(buildEvent('a', { ...fields, requestObject: [text, body, text] }));
+      const at = line.length - (length % 400);
+      const whole = condense(Buffer.concat([condense(line.subarray(0, at)), line.subarray(at)]));
+      const responseStatus = { code: 422, details: { causes: [] } };
+      expect(whole.toString()).toBe(
+        `\t${buildEvent('a', { userAgent: text, responseStatus, requestObject: [] })}`,
+      );
+    }),
+  );
+});
+
+test('a padded address keeps its command', () => {
+  const line = buildEvent('a', { requestURI: `/exec?x=${'a'.repeat(260_000)}&command=reboot` });
+  expect(shortenEvent(line, 250_000)).toContain('command=reboot');
 });
 
 test('a damaged event keeps its request, and any other line its beginning', () => {

@@ -24,6 +24,12 @@ async function play(steps: string) {
     copy: (from, to) => fs.copyFileSync(locate(from), locate(to)),
     gzip: (name) => fs.writeFileSync(locate(`${name}.gz`), gzipSync(fs.readFileSync(locate(name)))),
     create: (name) => fs.writeFileSync(locate(name), ''),
+    line: (name) => fs.writeFileSync(locate(name), '\n'),
+    forget: () => {
+      fs.rmSync(rig.state.folder, { recursive: true });
+      rig.stored.length = 0;
+      rig.kill();
+    },
     truncate: (name) => fs.truncateSync(locate(name)),
     delete: (name) => fs.rmSync(locate(name)),
     acknowledge: () => fs.rmSync(join(rig.state.folder, 'gaps'), { recursive: true }),
@@ -51,6 +57,7 @@ test.each([
   `${LOGROTATE}, ship, write, ship, delete audit.log.1, ${LOGROTATE}, ship, write`,
   `${LOGROTATE}, ship, write, ship, kill, write, ship, write`,
   `kill, ${LOGROTATE}, write, ship, write`,
+  `${LOGROTATE}, write, forget, ship, write, ship, kill, write`,
   `${LOGROTATE}, write, move audit.log ${BACKUP}, reopen, write`,
   'copy audit.log edited, move edited audit.log, ship, write, ship, write',
   `move audit.log ${BACKUP}, reopen, gzip ${BACKUP}, delete ${BACKUP}, ship, kill, write`,
@@ -63,15 +70,24 @@ test.each([
   ['write, gzip audit.log, move audit.log.gz audit.log.1.gz, truncate audit.log, write, write', 0],
   ['write, truncate audit.log, write, write', 1],
   ['delete audit.log, ship, kill, write', 1],
+  ['delete audit.log, line audit.log, ship, kill, write', 1],
+  ['copy audit.log edited, move edited audit.log, ship, kill, write', 1],
+  [`kill, ${LOGROTATE}, gzip audit.log.1, delete audit.log.1, write`, 1],
+  ['kill, write, copy audit.log audit.log.1, write, truncate audit.log, write', 1],
   [`move audit.log ${BACKUP}, reopen, write, ship, kill, delete audit.log, create audit.log, write`, 1],
 ])('the log has a gap, and does not count as shipped, after: %s', async (steps, missing) => {
   expect(await play(steps)).toEqual({ missing, extra: 0, gaps: 1, isShipped: false });
 });
 
-test('a writer that keeps its offset after a truncation adds no zeros to the store', async () => {
-  const steps =
-    'move audit.log audit.log.1, reopenWithoutAppend, write, ship, write, ship, truncate audit.log, write';
-  expect(await play(steps)).toEqual({ missing: 0, extra: 0, gaps: 1, isShipped: false });
+test('if the writer keeps its offset, each truncation is a gap, and the store gets no zeros', async () => {
+  const truncation = 'truncate audit.log, write, ship, ';
+  const steps = `move audit.log audit.log.1, reopenWithoutAppend, ${'write, ship, '.repeat(3)}${truncation.repeat(3)}write`;
+  expect(await play(steps)).toEqual({ missing: 0, extra: 0, gaps: 3, isShipped: false });
+});
+
+test('an empty log beside a compressed copy does not count as shipped', async () => {
+  const steps = `${LOGROTATE}, gzip audit.log.1, delete audit.log.1, forget, write`;
+  expect(await play(steps)).toMatchObject({ missing: 2, isShipped: false });
 });
 
 test.each([

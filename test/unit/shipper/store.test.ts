@@ -68,6 +68,10 @@ test.each([
   expect(readAnswer(response, 1, 1000)).toMatchObject({ result: 'busy', retryAfterMs });
 });
 
+test.each([403, 408, 422, 429, 500, 503])('the status %d may depend on the batch', (status) => {
+  expect(readAnswer({ status, headers: {}, body: Buffer.alloc(0) }, 1, 0).result).toBe('busy');
+});
+
 test.each([
   ['/otlp', 250_000],
   ['/insert/opentelemetry', 1_900_000],

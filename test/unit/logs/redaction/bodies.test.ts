@@ -47,6 +47,14 @@ test.each<[string, unknown]>([
     'a value that is moved out of env',
     [add('/env', [VARIABLE]), { op: 'move', from: '/env/0/value', path: '/subjects/0/name' }],
   ],
+  [
+    'a value whose parent is moved first',
+    [
+      add('/a', { env: { u: 'eve' } }),
+      { op: 'move', from: '/a', path: '/annotations' },
+      { op: 'move', from: '/annotations/env/u', path: '/subjects/0/name' },
+    ],
+  ],
   ['a script that looks like a copy', pod({ args: [COPY] })],
 ])('%s: nothing changes', (_, body) => {
   expect(blankBody(JSON.stringify(body))).toBe(JSON.stringify(body));

@@ -21,6 +21,11 @@ test.each([
   'redis-cli │ -u │ redis://:HUSH@cache:6379',
   'git │ clone │ https://HUSH@git.example/shop.git',
   "psql │ -c │ ALTER USER app PASSWORD 'HUSH'",
+  'app │ --db.password │ HUSH',
+  'app │ --encryption-key=HUSH',
+  'sh │ -c │ curl -sH "Authorization: Api-Token HUSH" host',
+  'sh │ -c │ cd $PWD; mysql --password \\\n\t HUSH shop',
+  'curl │ -d │ {\n  "password": "HUSH"\n}',
   'app │ Server=db;Pwd=HUSH;Database=shop',
 ])('%s loses only its password', (command) => {
   expect(blankArguments(split(command.replace('HUSH', 'c2Vj-1!+*')))).toEqual(
@@ -32,6 +37,8 @@ test.each([
   ['env │ A=b │ PGPASSWORD=HUSH │ psql', 'a b;$(c)&"'],
   ['tool │ --password=HUSH', 'Pa$$w0rd,"x'],
   ['psql │ postgres://app:HUSH@db/shop', 'p@$$,w'],
+  ['psql │ postgres://app:HUSH@db/shop', 'a/b#c?d'],
+  ["sh │ -c │ cd /; PGPASSWORD='HUSH' psql", 'a,b$c'],
 ])('%s loses the whole password %s', (command, password) => {
   expect(blankArguments(split(command.replace('HUSH', () => password)))).toEqual(
     split(command.replace('HUSH', 'REDACTED')),
@@ -56,6 +63,8 @@ test.each([
   'sh │ -c │ a://b:c;reboot;@',
   'env │ -u │ --token │ reboot',
   'env │ TOKEN=a │ reboot',
+  'env │ TOKEN=reboot │ sh │ -c │ printenv TOKEN | sh',
+  'cat │ -- │ -pass │ /reboot',
   'curl │ https://reboot.example#@other.example',
 ])('%j does not hide its command', (command) => {
   expect(blankArguments(split(command)).join()).toContain('reboot');
@@ -69,6 +78,7 @@ test.each([
   'kubectl │ get │ secret │ db',
   'psql │ postgres://app@db:5432/shop',
   'skopeo │ inspect │ docker://nginx:1@sha256:0a',
+  'curl │ https://host:8080/users/jane@example.com',
   'a\0b │ c',
 ])('%j has no password', (command) => {
   expect(blankArguments(split(command))).toEqual(split(command));
