@@ -123,7 +123,8 @@ set(${EVENT}["requestURI"], Concat([log.cache["address"], log.cache["blanked que
 set(log.cache["workload"], ${EVENT}) where ${EVENT}["level"] != "Metadata" and ${renderCondition(REDACTION.isWorkload, OTTL)} and IsMatch(log.body, ${quote(patterns.MAY_HAVE_SECRET)})
 set(log.cache["redacted"], true) where log.cache["workload"] != nil and log.cache["head"] != nil
 keep_keys(log.cache["workload"], ["requestObject", "responseObject", "annotations"]) where log.cache["workload"] != nil
-set(log.cache["bodies"], String(log.cache["workload"])) where log.cache["workload"] != nil and not IsMatch(String(log.cache["workload"]), ${quote(patterns.MOVES_VALUE)})${renderReplacements('bodies', 'blanked', patterns.BODY_REPLACEMENTS)}
+delete_key(log.cache["workload"], "requestObject") where log.cache["workload"] != nil and log.cache["verb"] == "patch" and IsMatch(${EVENT}["requestObject"], ${quote(patterns.MOVES_VALUE)})
+set(log.cache["bodies"], String(log.cache["workload"])) where log.cache["workload"] != nil${renderReplacements('bodies', 'blanked', patterns.BODY_REPLACEMENTS)}
 set(log.cache["unreadable"], true) where log.cache["bodies"] != nil
 set(log.cache["parsed"], ParseJSON(log.cache["blanked"])) where log.cache["bodies"] != nil
 merge_maps(${EVENT}, log.cache["parsed"], "upsert") where log.cache["parsed"] != nil

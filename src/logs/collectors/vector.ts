@@ -92,8 +92,10 @@ const BLANK_SECRETS = `
   if ${renderCondition(REDACTION.isConnection, VRL)} && query != "" && !match(query, ${toRegex(patterns.RUNS_PASSWORD)}) {${renderReplacements('query', patterns.QUERY_REPLACEMENTS)}
     event.requestURI = (string(uri.address) ?? "") + query
   }
-  if ${renderCondition(REDACTION.isWorkload, VRL)} && match(message, ${toRegex(patterns.MAY_HAVE_SECRET)}) && !match(encode_json(event.requestObject), ${toRegex(patterns.MOVES_VALUE)}) {
-    bodies = encode_json(filter(event) -> |key, _value| { includes(["requestObject", "responseObject", "annotations"], key) })${renderReplacements('bodies', patterns.BODY_REPLACEMENTS)}
+  if ${renderCondition(REDACTION.isWorkload, VRL)} && match(message, ${toRegex(patterns.MAY_HAVE_SECRET)}) {
+    names = ["requestObject", "responseObject", "annotations"]
+    if request.verb == "patch" && match(encode_json(event.requestObject), ${toRegex(patterns.MOVES_VALUE)}) { names = ["responseObject", "annotations"] }
+    bodies = encode_json(filter(event) -> |key, _value| { includes(names, key) })${renderReplacements('bodies', patterns.BODY_REPLACEMENTS)}
     blanked = object(parse_json(bodies) ?? null) ?? {}
     event = merge(event, blanked)
     is_redacted = is_redacted || !is_parsed

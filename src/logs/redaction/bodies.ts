@@ -52,6 +52,8 @@ function enter(place: Place, key: string): Place {
     return key === 'valueFrom' ? 'reference' : 'env';
   }
   if (place === 'mutation') return key === 'patch' ? 'patch' : 'kept';
+  // `kubectl --record` saves its command line.
+  if (place === 'annotations' && key.endsWith('change-cause')) return 'arguments';
   if (place === 'container' && key === 'env') return 'env';
   return INSIDE[place] ?? PLACES.get(key) ?? 'other';
 }

@@ -5,7 +5,7 @@ import { PASSWORD_NAME } from './passwords.ts';
 export const ERROR_MARK = /"message":/;
 // eslint-disable-next-line no-restricted-syntax -- it consists of constants, and a test lints it
 export const SECRET_MARK = new RegExp(
-  String.raw`"message":|(?:env|command|args)["\\/]|=(?<=(?:command|cmd|key|sig|signature|${PASSWORD_NAME})=)|%3D(?<=${PASSWORD_NAME}%3D)|://|%3A%2F%2F`,
+  String.raw`"message":|(?:env|command|args)["\\/]|=(?<=(?:command|cmd|key|sig|signature|${PASSWORD_NAME})=)|%3D(?<=${PASSWORD_NAME}%3D)|://|%3A%2F%2F|change-cause`,
   'i',
 );
 

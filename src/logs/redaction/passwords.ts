@@ -19,20 +19,23 @@ const BEFORE_PROGRAM = String.raw`\b(?:env|exec|flock|sudo|time|xargs)(?:[ \0]-[
 /** What comes directly before a password. */
 const LEADS = [
   String.raw`${PASSWORD_NAME}=(?<=(\w{1,80})=)`,
-  String.raw`(?<=^|[\s\0])(?<!${BEFORE_PROGRAM})(?:--?(?!-?(?:no|ask|with|show)-)${NAME}(?:[ \t\0]|\\\n){1,20}(?![-/.])|password (?='))`,
+  String.raw`(?<=^|[\s\0])(?<!${BEFORE_PROGRAM})(?:--?(?!-?(?:no|ask|with|show)-)${NAME}(?:[ \t\0]|\\\n){1,20}(?![-/.])|(?:password|identified by) (?='))`,
   String.raw`(?<=^|\0|(?:-[a-z]{0,5}H|--header)[ =]?["']?)${NAME}: ?(?:${SCHEME}|(?!${SCHEME}))`,
-  String.raw`[{,]\s{0,20}\\?"${NAME}\\?": ?(?=\\?")`,
+  String.raw`[{,]\s{0,20}\\?"${NAME}\\?" ?: ?(?=\\?")`,
+  // Go's driver for MySQL has addresses without a scheme.
+  String.raw`(?<=^|[\s\0='"])\w{1,40}:(?!//)(?=[^\s\0]{1,200}@(?:tcp|unix)\()`,
 ].join('|');
 
 /**
  * Any argument can be a script, so a password ends before the first character with which a shell could start a command. Inside a script,
- * that includes everything that can split a word outside single quotes. Only the variables that follow `env` are never a script.
+ * that includes everything that can split a word outside quotes. Only the variables that follow `env` are never a script.
  */
 const STOPS = String.raw`\s\0;|&<>()\x60{`;
 const VALUES = [
+  String.raw`(?<=:)[^${STOPS}]{1,200}(?=@(?:tcp|unix)\()`,
   String.raw`(?<=^(?:/usr/bin/)?env(?:\0\w{1,80}=[^\0]{0,200}){0,8}\0\w{1,80}=)[^\0]+`,
   String.raw`(?<=(?:^|\0)[\w.:/=-]{0,100})(?!["'\\]|\$[a-z_])[^${STOPS}]+(?<!\$)`,
-  String.raw`(?<=')[^${STOPS}"']{1,200}(?=')`,
+  String.raw`(?<=')[^${STOPS}"']{1,200}(?=')|(?<=")[^${STOPS}$"'\\]{1,200}(?=\\?")`,
   String.raw`[^${STOPS}}$,"'\\]+`,
 ].join('|');
 
@@ -42,7 +45,7 @@ const HAS_USER_PART = String.raw`(?=[^\s\0/?#\\]{1,2000}@(?!sha256:)|(?<=:)(?!\d
 
 /* eslint-disable no-restricted-syntax -- these expressions consist of constants, and a test lints them */
 export const EXPRESSIONS = {
-  any: new RegExp(`${PASSWORD_NAME}|@`, 'i'),
+  any: new RegExp(`${PASSWORD_NAME}|@|identified`, 'i'),
   named: new RegExp(`((?:${LEADS})(?:${QUOTE})?)(${VALUES})`, 'gi'),
   /** A variable that is expanded anywhere but in the place of a password. */
   expansion: new RegExp(

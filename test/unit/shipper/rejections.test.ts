@@ -129,6 +129,21 @@ describe('a busy store', () => {
     expect(rig.state.unsent.bytes).toBeGreaterThan(0);
   });
 
+  test('that also rejects the next requests after one bad event gets a later backlog quickly', async () => {
+    using rig = new Rig();
+    let closedFor = 0;
+    rig.answer = (events) => {
+      if (closedFor === 0 && !events.join().includes('poison')) return ACCEPTED;
+      closedFor = closedFor === 0 ? 3 : closedFor - 1;
+      return BUSY;
+    };
+    write(rig, [buildEvent('poison')]);
+    await rig.ship(10);
+    write(rig, build('later', 200, BODY));
+    await rig.ship(25);
+    expect(rig.stored).toHaveLength(200);
+  });
+
   test('gets every event unchanged after an outage, and then large batches again', async () => {
     using rig = new Rig();
     const lines = build('event', 3000);

@@ -30,6 +30,7 @@ async function play(steps: string) {
       rig.stored.length = 0;
       rig.kill();
     },
+    age: (name) => fs.utimesSync(locate(name), 1, 1),
     truncate: (name) => fs.truncateSync(locate(name)),
     delete: (name) => fs.rmSync(locate(name)),
     acknowledge: () => fs.rmSync(join(rig.state.folder, 'gaps'), { recursive: true }),
@@ -57,6 +58,7 @@ test.each([
   `${LOGROTATE}, ship, write, ship, delete audit.log.1, ${LOGROTATE}, ship, write`,
   `${LOGROTATE}, ship, write, ship, kill, write, ship, write`,
   `kill, ${LOGROTATE}, write, ship, write`,
+  `kill, age audit.log, ${LOGROTATE}, reopen, write, move audit.log.1 audit.log.2, ${LOGROTATE}, ship, write`,
   `${LOGROTATE}, write, forget, ship, write, ship, kill, write`,
   `${LOGROTATE}, write, move audit.log ${BACKUP}, reopen, write`,
   'copy audit.log edited, move edited audit.log, ship, write, ship, write',

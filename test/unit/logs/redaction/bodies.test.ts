@@ -14,6 +14,10 @@ test.each<[string, unknown]>([
   ['a custom resource', { spec: { steps: [{ env: [VARIABLE], args: ['--token', 'HUSH'] }] } }],
   ['a probe', pod({ livenessProbe: { exec: { command: ['check', '--password=HUSH'] } } })],
   ['a copy', { items: [{ metadata: { annotations: { applied: `${COPY}\n` } } }] }],
+  [
+    'a recorded command',
+    { metadata: { annotations: { 'kubernetes.io/change-cause': 'kubectl set image --token=HUSH' } } },
+  ],
   ['a patch of a copy', [add('/metadata/annotations/a~1b', COPY)]],
   ['patches of a value', ['/0/value', '/-1/value', '/PASSWORD'].map((end) => add(ENV + end, 'HUSH'))],
   ['patches of a variable', [add(`${ENV}/-`, VARIABLE), add(ENV, [VARIABLE]), add(`${ENV}/0/name`, 'A')]],

@@ -23,6 +23,8 @@ test.each([
   "psql │ -c │ ALTER USER app PASSWORD 'HUSH'",
   'app │ --db.password │ HUSH',
   'app │ --encryption-key=HUSH',
+  'app │ --dsn=root:HUSH@tcp(db:3306)/shop',
+  "mysql │ -e │ CREATE USER app IDENTIFIED BY 'HUSH'",
   'sh │ -c │ curl -sH "Authorization: Api-Token HUSH" host',
   'sh │ -c │ cd $PWD; mysql --password \\\n\t HUSH shop',
   'curl │ -d │ {\n  "password": "HUSH"\n}',
@@ -39,6 +41,7 @@ test.each([
   ['psql │ postgres://app:HUSH@db/shop', 'p@$$,w'],
   ['psql │ postgres://app:HUSH@db/shop', 'a/b#c?d'],
   ["sh │ -c │ cd /; PGPASSWORD='HUSH' psql", 'a,b$c'],
+  ['sh │ -c │ cd /; PGPASSWORD="HUSH" psql', 'a,b'],
 ])('%s loses the whole password %s', (command, password) => {
   expect(blankArguments(split(command.replace('HUSH', () => password)))).toEqual(
     split(command.replace('HUSH', 'REDACTED')),
