@@ -531,6 +531,8 @@ test('uninstalling the operator does not start a rollout, and the deployed polic
       s.api.get(podTemplates(s.namespace, `${cluster}-control-plane`)),
       s.api.get(helmReleases(s.namespace, cluster)),
     ]);
+  // Flux may still have a reconcile in its queue, which would change the HelmRelease's status.
+  await requestReconcile(cluster, 'before-the-uninstall');
   await s.settledWrites();
   const before = await readObjects();
   const { versions } = await readRollout(cluster);
