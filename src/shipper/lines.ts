@@ -29,9 +29,8 @@ class Pieces {
     if (this.#bytes <= MAX_LINE_BYTES) return;
     const line = this.take();
     const whole = startsWith(line, EVENT_START) || isCondensed(line) ? condense(line) : line;
-    if (whole.length <= MAX_LINE_BYTES * 0.75) return this.add(whole);
     this.add(whole.subarray(0, MAX_LINE_BYTES / 2));
-    this.add(whole.subarray(-MAX_LINE_BYTES / 4));
+    this.add(whole.subarray(MAX_LINE_BYTES / 2).subarray(-MAX_LINE_BYTES / 4));
   }
 
   take(...last: Buffer[]): Buffer {
