@@ -224,20 +224,19 @@ local function is_password(name)
   end
 end
 
--- A password ends before the first character that a shell interprets.
+-- A password ends before the first character that a shell interprets. After an option, a path or another option is no password.
+local VALUE, OPTION_VALUE = "[%w_.~*!/:@=+%%^#?-]+", "[%w_~*!:@=+%%^#?][%w_.~*!/:@=+%%^#?-]*"
 local function blank_argument(text, previous)
-  local value = "[%w_.~*!/:@=+%%^#?-]+"
-  local function blank_option(option, word)
-    return is_password(option:match("%S*")) and not word:find("^[-/.]") and option .. REDACTED or nil
+  if type(previous) == "string" and previous:find("^%-[%w_.-]*$") and is_password(previous) then
+    text = text:gsub("^" .. OPTION_VALUE, REDACTED)
   end
-  if type(previous) == "string" and previous:find("^%-[%w_.-]*$") and is_password(previous) and not text:find("^[-/.]") then
-    text = text:gsub("^" .. value, REDACTED)
-  end
-  text = text:gsub("%f[^ ](%-%-[%w_.-]+ +[\"']?)(" .. value:gsub("%-]%+$", "]") .. value:gsub("%+$", "*") .. ")", blank_option)
+  text = text:gsub("%f[^ ]((%-%-[%w_.-]+) +[\"']?)" .. OPTION_VALUE, function(lead, option)
+    return is_password(option) and lead .. REDACTED or nil
+  end)
   text = text:gsub("(://[%w_.%%~+-]*:)[%w_.~*!:=+%%^-]+@", "%1" .. REDACTED .. "@")
   local parts, copied = {}, 1
   for at, start in text:gmatch("()=[\"']?()") do
-    local after = at >= copied and is_password(text:sub(math.max(1, at - 20), at - 1)) and text:match("^" .. value .. "()", start)
+    local after = at >= copied and is_password(text:sub(math.max(1, at - 20), at - 1)) and text:match("^" .. VALUE .. "()", start)
     if after then parts[#parts + 1], copied = text:sub(copied, start - 1) .. REDACTED, after end
   end
   return table.concat(parts) .. text:sub(copied)
