@@ -102,7 +102,7 @@ export async function testClusterFirst(fleet: Fleet): Promise<void> {
       ['ControlPlaneInitialized', 'ControlPlaneAvailable'].map((type) =>
         dig(findCondition(object, type), 'reason'),
       ),
-      ['InternalError', 'ObjectDoesNotExist'],
+      ['ObjectDoesNotExist', 'ObjectDoesNotExist'],
     );
   });
   const cluster = await Cluster.install(fleet, name, {

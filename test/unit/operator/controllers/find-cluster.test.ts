@@ -15,7 +15,7 @@ const initialized = (status: string, reason: string, ...others: object[]) => ({
   ...named('prod'),
   status: { conditions: [{ type: 'ControlPlaneInitialized', status, reason }, ...others] },
 });
-/** As Cluster API 1.14.2 reports it. The scenario `cluster-first` of the long test `cluster-api` checks that. */
+/** As Cluster API 1.14.2 reports it. The scenario `cluster-first` of the long test `cluster-api` has 1.14.4, without the `InternalError`. */
 const NO_CONTROL_PLANE = { type: 'ControlPlaneAvailable', status: 'False', reason: 'ObjectDoesNotExist' };
 const EMPTY = initialized('Unknown', 'InternalError', NO_CONTROL_PLANE);
 const INSTALLED = { status: { history: [{ status: 'deployed' }] } };
