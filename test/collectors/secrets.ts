@@ -289,7 +289,11 @@ export function assertRedacted(before: readonly string[], after: readonly string
   assert.match(was, SECRET_VALUE);
   assert.match(was, ENV_VALUE);
   assert.doesNotMatch(is, SECRET_VALUE);
-  assert.equal(is.search(ENV_VALUE) >= 0, keepsEnv, after.find((line) => ENV_VALUE.test(line)));
+  assert.equal(
+    is.search(ENV_VALUE) >= 0,
+    keepsEnv,
+    after.find((line) => ENV_VALUE.test(line)),
+  );
   for (const kept of [...CAUSES, ...EVIDENCE.filter((each) => was.includes(each))])
     assert.ok(is.includes(kept), kept);
   for (const [index, line] of after.entries()) {
