@@ -11,7 +11,8 @@ export interface Position {
 }
 
 const TAIL_BYTES = 1024;
-const CHUNK_BYTES = 256 * 1024;
+/** A chunk nearly fills a segment of the queue, so a backlog needs few requests. */
+const CHUNK_BYTES = 850_000;
 /** All plain files are read through one buffer, because new buffers would pile up until the next garbage collection. */
 const sharedBuffer = Buffer.allocUnsafe(CHUNK_BYTES);
 

@@ -10,6 +10,7 @@ export type Member = readonly [key: string, json: string];
 
 /** Limits the memory that one list can take. */
 const MAX_MEMBERS = 20_000;
+const [QUOTE, COMMA, COLON, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [0x22, 0x2c, 0x3a, 0x5d, 0x7b, 0x7d];
 const LITERAL = /[\w.+-]+/y;
 
 /**
@@ -21,18 +22,19 @@ export function visitMembers(
   start: number,
   visit: (key: string, at: number) => number,
 ): number {
-  const isObject = text[start] === '{';
-  const close = isObject ? '}' : ']';
+  const isObject = text.charCodeAt(start) === OPEN_OBJECT;
+  const close = isObject ? CLOSE_OBJECT : CLOSE_LIST;
   let at = skipSpaces(text, start + 1);
-  while (text[at] !== close) {
+  while (text.charCodeAt(at) !== close) {
     let key = '';
     if (isObject) {
-      const end = findValueEnd(text, expect(text, at, '"'));
-      key = decodeString(text.slice(at, end));
-      at = skipSpaces(text, expect(text, skipSpaces(text, end), ':') + 1);
+      const end = text.charCodeAt(at) === QUOTE ? findStringEnd(text, at) : -1;
+      key = text.slice(at + 1, end - 1);
+      if (key.includes('\\')) key = decodeString(text.slice(at, end));
+      at = skipPast(text, end, COLON);
     }
     at = skipSpaces(text, visit(key, at));
-    if (text[at] !== close) at = skipSpaces(text, expect(text, at, ',') + 1);
+    if (text.charCodeAt(at) !== close) at = skipPast(text, at, COMMA);
   }
   return at + 1;
 }
@@ -42,13 +44,14 @@ export function visitMembers(
  * @throws RangeError if it has too many
  */
 export function listMembers(text: string): Member[] {
+  if (!/^[[{]/.test(text)) throw new SyntaxError('expected an object or a list');
   const members: Member[] = [];
-  const end = visitMembers(text, expect(text, 0, text.startsWith('[') ? '[' : '{'), (key, at) => {
+  const end = visitMembers(text, 0, (key, at) => {
     const after = findValueEnd(text, at);
     if (members.push([key, text.slice(at, after)]) > MAX_MEMBERS) throw new RangeError('too many members');
     return after;
   });
-  expect(text, skipSpaces(text, end), undefined);
+  if (skipSpaces(text, end) < text.length) throw new SyntaxError(`expected the end at ${end}`);
   return members;
 }
 
@@ -88,7 +91,9 @@ function skipSpaces(text: string, start: number): number {
   return at;
 }
 
-function expect(text: string, at: number, character: string | undefined): number {
-  if (text[at] !== character) throw new SyntaxError(`expected ${character ?? 'the end'} at ${at}`);
-  return at;
+/** Returns the index of what follows a separator. */
+function skipPast(text: string, start: number, separator: number): number {
+  const at = skipSpaces(text, start);
+  if (text.charCodeAt(at) !== separator) throw new SyntaxError(`expected a separator at ${start}`);
+  return skipSpaces(text, at + 1);
 }

@@ -25,17 +25,15 @@ type Place =
   | 'patch'
   | 'kept';
 
-const PLACES = new Map<string, Place>([
-  ['containers', 'containers'],
-  ['initContainers', 'containers'],
-  ['ephemeralContainers', 'containers'],
-  ['env', 'envOrText'],
-  ['command', 'arguments'],
-  ['args', 'arguments'],
-  ['annotations', 'annotations'],
+/** Comparing is much faster than a Map, which would hash every key. */
+function findPlace(key: string): Place {
+  if (key === 'env') return 'envOrText';
+  if (key === 'command' || key === 'args') return 'arguments';
+  if (key === 'annotations') return 'annotations';
+  if (key === 'containers' || key === 'initContainers' || key === 'ephemeralContainers') return 'containers';
   // A schema only describes env.
-  ['openAPIV3Schema', 'kept'],
-]);
+  return key === 'openAPIV3Schema' ? 'kept' : 'other';
+}
 
 /** The places in which every key leads to the same place. */
 const INSIDE: Partial<Record<Place, Place>> = {
@@ -47,6 +45,7 @@ const INSIDE: Partial<Record<Place, Place>> = {
 };
 
 function enter(place: Place, key: string): Place {
+  if (place === 'other') return findPlace(key);
   if (place === 'env' || place === 'envOrText') {
     if (key === 'name' || key === '$patch') return 'kept';
     return key === 'valueFrom' ? 'reference' : 'env';
@@ -55,7 +54,7 @@ function enter(place: Place, key: string): Place {
   // `kubectl --record` saves its command line.
   if (place === 'annotations' && key.endsWith('change-cause')) return 'arguments';
   if (place === 'container' && key === 'env') return 'env';
-  return INSIDE[place] ?? PLACES.get(key) ?? 'other';
+  return INSIDE[place] ?? findPlace(key);
 }
 
 /** No object of a real API is this deep, so deeper values stay as they are. */

@@ -9,6 +9,11 @@ export const SECRET_MARK = new RegExp(
   'i',
 );
 
+export function hasMark(text: string, keepsEnv: boolean): boolean {
+  // The usual mark is found much faster by itself.
+  return keepsEnv ? ERROR_MARK.test(text) : text.includes('env":[') || SECRET_MARK.test(text);
+}
+
 /** Returns a test for the lines of kube-apiserver's own format, which must be asked in their order. It needs no decoding of most lines. */
 export function findCandidates(lines: Buffer, keepsEnv: boolean): (start: number, end: number) => boolean {
   const [findMessage, findBody, findQuery, findVerb] = [
