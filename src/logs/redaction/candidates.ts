@@ -11,7 +11,7 @@ export const SECRET_MARK = new RegExp(
 
 export function hasMark(text: string, keepsEnv: boolean): boolean {
   // The usual mark is found much faster by itself.
-  return keepsEnv ? ERROR_MARK.test(text) : text.includes('env":[') || SECRET_MARK.test(text);
+  return (!keepsEnv && text.includes('env":[')) || (keepsEnv ? ERROR_MARK : SECRET_MARK).test(text);
 }
 
 /** Returns a test for the lines of kube-apiserver's own format, which must be asked in their order. It needs no decoding of most lines. */
