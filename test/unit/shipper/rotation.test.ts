@@ -100,6 +100,11 @@ test.each([
   expect(await play(steps)).toMatchObject({ gaps: 1, isShipped });
 });
 
+test('a gap can be acknowledged again after a user has deleted the whole folder', async () => {
+  const gap = 'truncate audit.log, ship, acknowledge, write, ship, ';
+  expect(await play(`${gap}${gap}write`)).toMatchObject({ gaps: 2, isShipped: true });
+});
+
 test("the log of a Pod's earlier container can vanish during a reboot", async () => {
   using rig = new Rig(POD_LOG);
   const log = join(rig.root, 'logs', POD_LOG);
