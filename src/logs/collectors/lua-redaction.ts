@@ -48,7 +48,7 @@ local function is_password(name)
   end
 end
 
--- A password ends before the first character that a shell interprets. After an option, a path or another option is no password.
+-- A password ends before the first character that a shell interprets. If a path or another option follows an option, it is not a password.
 local VALUE, OPTION_VALUE = "[%w_.~*!/:@=+%%^#?-]+", "[%w_~*!:@=+%%^#?][%w_.~*!/:@=+%%^#?-]*"
 local function blank_argument(text, previous)
   if type(previous) == "string" and previous:find("^%-[%w_.-]*$") and is_password(previous) then

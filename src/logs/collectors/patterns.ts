@@ -34,7 +34,7 @@ function blankEnv(quote: string, text: string): Replacement[] {
   ];
 }
 
-/** A password ends before the first character that a shell interprets. After an option, a path or another option is no password. */
+/** A password ends before the first character that a shell interprets. If a path or another option follows an option, it is not a password. */
 const LETTER = String.raw`[\w.~*!/:@=+%^#?-]`;
 const FIRST_LETTER = String.raw`[\w~*!:@=+%^#?]`;
 const QUERY_LETTER = String.raw`(?:[\w.~*!/:@=-]|%(?:2[135ABF]|3[ADF]|40|5E|7E))`;

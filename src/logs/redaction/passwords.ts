@@ -78,7 +78,7 @@ export function blankArguments(words: readonly string[]): string[] {
 
 const blankUrls = (text: string): string => text.replace(EXPRESSIONS.inUrl, `$1${REDACTED}`);
 
-/** Go parses no longer query, and more would only take time. */
+/** Go rejects a query with more parameters, so reading them would only take time. */
 const MAX_PARAMETERS = 10_000;
 
 /** Blanks the passwords in the query of a request. Its other parameters keep their bytes. */
@@ -107,7 +107,7 @@ function parseParameter(text: string): Parameter {
   return { text, name, value };
 }
 
-/** An exec has `command`, and the kubelet's /run has `cmd`. Go ignores a malformed parameter, so that is no argument of the command. */
+/** An exec has `command`, and the kubelet's /run has `cmd`. Go ignores a malformed parameter, so it is not an argument of the command. */
 function findCommand({ name, text }: Parameter): string | undefined {
   return ['command', 'cmd'].includes(name) && !/;|%(?![\da-f]{2})/i.test(text) ? name : undefined;
 }

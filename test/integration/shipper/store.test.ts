@@ -105,8 +105,11 @@ test('a store that requires a client certificate gets it, and its CA may be in D
 });
 
 test("records have the time of sending, by the store's clock if the node's is ahead, and a stop sends the last one", async () => {
-  const [startMs, aheadMs] = [Date.now(), -3_600_000];
-  store.reply = () => ({ status: 200, headers: { date: new Date(Date.now() + aheadMs).toUTCString() } });
+  const [startMs, storeOffsetMs] = [Date.now(), -3_600_000];
+  store.reply = () => ({
+    status: 200,
+    headers: { date: new Date(Date.now() + storeOffsetMs).toUTCString() },
+  });
   write(`${EVENT}\n${EVENT}`);
   await shipper.start();
   await eventually(() => expect(store.records).toHaveLength(2));
@@ -114,7 +117,7 @@ test("records have the time of sending, by the store's clock if the node's is ah
   await shipper.stop();
   const [first, second, third] = store.records.map(({ times }) => times) as [bigint[], bigint[], bigint[]];
   expect([first[1], ...second]).toEqual([first[0], first[0]! + 1n, first[0]! + 1n]);
-  for (const ms of [Number(first[0]) / 1e6, Number(third[0]) / 1e6 - aheadMs]) {
+  for (const ms of [Number(first[0]) / 1e6, Number(third[0]) / 1e6 - storeOffsetMs]) {
     expect(ms).toBeGreaterThan(startMs - 2000);
     expect(ms).toBeLessThanOrEqual(Date.now());
   }
