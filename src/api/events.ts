@@ -52,7 +52,7 @@ const table = {
   },
   GuardExpired: {
     type: 'Warning',
-    meaning: "A guard's hold has reached its limit during an update, so a node's last events may be lost.",
+    meaning: "A guard has reached its time limit, so a node's last events may be lost.",
   },
   PolicyNotConsumed: {
     type: 'Warning',

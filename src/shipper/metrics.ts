@@ -38,7 +38,7 @@ const METRICS = {
   unshippedNodes: [
     Gauge,
     'unshipped_nodes',
-    "This cluster's nodes that were deleted while their guard was waiting for the store.",
+    "This cluster's nodes that were deleted while their guard was waiting for the store, or while they had no shipper.",
   ],
   ready: [Gauge, 'ready', '1 if the shipper has found an audit log and can copy it, and otherwise 0.'],
 } as const satisfies Record<keyof Measurements, unknown>;

@@ -1,4 +1,4 @@
-import { existsSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { State } from './state.ts';
 
@@ -7,6 +7,11 @@ const locate = (folder: string): string => join(folder, 'shipped');
 /** Returns the time before which all events of this node have reached the store, in epoch milliseconds. */
 export function readShippedMs(folder: string): number {
   return statSync(locate(folder), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+}
+
+/** Reports whether the shipper has ever found a log on this node. */
+export function hasCopiedEvents(folder: string): boolean {
+  return existsSync(locate(folder)) || globSync('unsent/*', { cwd: folder }).length > 0;
 }
 
 /** Tells the guard how far the store has the log. That time is a file's timestamp, which can also be set on a full disk. */

@@ -7,6 +7,7 @@ import { systemClock } from '../framework/runtime/clock.ts';
 import { Copier } from './copier.ts';
 import type { EventOptions } from './events.ts';
 import type { Measurements } from './metrics.ts';
+import { readShippedMs } from './progress.ts';
 import { Sender, type Answer } from './sender.ts';
 import type { State } from './state.ts';
 import { Store, type StoreOptions } from './store.ts';
@@ -26,11 +27,12 @@ const BACKOFF = { baseMs: 100, maxMs: 10_000, resetAfterMs: Infinity };
 const REPEATED_LOG_MS = 60_000;
 /** The kubelet kills a Pod 30 seconds after SIGTERM. */
 const MAX_STOP_MS = 20_000;
+const MAX_READY_LAG_MS = 60_000;
 
 /** Runs two loops. One copies the logs into the queue, and keeps doing so during an outage. The other sends the queue. */
 export class Shipper {
-  /** Why the shipper is not ready. */
-  problems = ['The shipper is starting.'];
+  /** Why the shipper cannot copy the logs. */
+  #problems = ['The shipper is starting.'];
   readonly #options: ShipperOptions;
   readonly #copier: Copier;
   readonly #store: Store;
@@ -38,6 +40,7 @@ export class Shipper {
   readonly #warnings: LogAggregator;
   /** Ends the work that continues after the signal. */
   readonly #deadline = new AbortController();
+  readonly #startMs = Date.now();
   #cluster: string | undefined;
   #sendProblem: string | undefined = 'The shipper has had no event to send yet.';
   #wakeSender = (): void => undefined;
@@ -89,7 +92,14 @@ export class Shipper {
 
   /** Says what keeps this node's events from the store. */
   findProblem(): string | undefined {
-    return this.problems[0] ?? this.#sendProblem ?? this.#options.state.describeMissing();
+    return this.#problems[0] ?? this.#sendProblem ?? this.#options.state.describeMissing();
+  }
+
+  /** Says why the Pod is not ready. The kubelet reports that even if the shipper cannot reach the API server. */
+  listReadinessProblems(): readonly string[] {
+    const lagMs = Date.now() - (readShippedMs(this.#options.state.folder) || this.#startMs);
+    if (this.#problems.length > 0 || lagMs <= MAX_READY_LAG_MS) return this.#problems;
+    return [`The store is more than a minute behind. ${this.findProblem() ?? ''}`.trimEnd()];
   }
 
   measure(): Omit<Measurements, 'unshippedNodes'> {
@@ -102,15 +112,15 @@ export class Shipper {
       backlogAgeSeconds: Math.max(0, Date.now() - sinceMs) / 1000,
       setAsideBytes: setAside.bytes,
       hasGap: Number(gaps.bytes > 0),
-      ready: Number(this.problems.length === 0),
+      ready: Number(this.#problems.length === 0),
     };
   }
 
   async #copyForever(): Promise<void> {
     const { signal, state } = this.#options;
     while (!signal.aborted) {
-      this.problems = await this.#copier.copy();
-      for (const problem of this.problems) this.#warnings.add(problem);
+      this.#problems = await this.#copier.copy();
+      for (const problem of this.#problems) this.#warnings.add(problem);
       // On a full disk, the queue is short, so it is refilled as soon as it is empty.
       await this.#pauseCopier(POLL_MS, !state.hasRoom());
     }

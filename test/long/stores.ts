@@ -10,7 +10,7 @@ import { PROGRAMS, Store } from './stores/programs.ts';
 import { Scenario } from './stores/scenario.ts';
 
 /** Ships the logs of real API servers to the real Loki and VictoriaLogs, as docs/shipping.md says: `node test/long/stores.ts`. */
-const missing = ['loki', 'logcli', 'victoria-logs']
+const missing = ['loki', 'logcli', 'victoria-logs', 'vmalert']
   .map((name) => join(PROGRAMS, name))
   .filter((path) => !existsSync(path));
 if (missing.length > 0) {

@@ -10,7 +10,10 @@ const BY_PROBLEM: Record<string, string> = {
   failed: 'AuditPolicyRolloutFailed',
   unaudited: 'AuditPolicyNotConsumed',
   stuck: STALLED,
+  guard: 'AuditPolicyGuardBlocksDrain',
+  'guard-expired': 'AuditPolicyGuardExpired',
 };
+const DELAY_MINUTES: Record<string, number> = { AuditPolicyGuardBlocksDrain: 15, AuditPolicyGuardExpired: 0 };
 
 /** Follows the chart's alerts on the operator's real metrics. integration/charts/alerts.test.ts compares its answers with promtool's. */
 export class Alerts {
@@ -37,7 +40,9 @@ export class Alerts {
     this.#since = new Map(this.#listActive().map((key) => [key, this.#since.get(key) ?? now]));
     const firing = [...this.#since].flatMap(([key, since]) => {
       const [name = ''] = key.split(' ');
-      return now - since >= (ALERTED_STATES[name]?.minutes ?? CANARY_BLOCKED_MINUTES) ? name : [];
+      return now - since >= (ALERTED_STATES[name]?.minutes ?? DELAY_MINUTES[name] ?? CANARY_BLOCKED_MINUTES)
+        ? name
+        : [];
     });
     return [...new Set(firing)];
   }
@@ -54,7 +59,10 @@ export class Alerts {
           .filter((state) => clustersByState.get(state) && (isQuiet || !IN_PROGRESS.includes(state)))
           .map((state) => (name === 'AuditPolicyNotDelivered' ? `${name} ${state}` : name)),
       ),
-      ...problems.map(({ name, problem }) => `${BY_PROBLEM[problem] ?? ''} ${name}`),
+      // `AuditPolicyLogNotKept` fires at rest, so it must not count as the alert for any fault.
+      ...problems
+        .filter(({ problem }) => problem !== 'log-not-kept')
+        .map(({ name, problem }) => `${BY_PROBLEM[problem] ?? ''} ${name}`),
       ...(clustersAwaitingCanary > 0 ? ['AuditPolicyCanaryBlocked'] : []),
     ];
   }

@@ -1,7 +1,7 @@
 import { at, getList, type JsonObject } from '../../src/api/json.ts';
 import * as kinds from '../../src/api/kinds.ts';
-import { SHIPPING, SHIPPING_PROOF } from '../../src/api/shipping.ts';
-import { nameProof } from '../../src/operator/plan/objects/shipping.ts';
+import { SHIPPING, RECEIPT } from '../../src/api/shipping.ts';
+import { nameReceipt } from '../../src/operator/plan/objects/shipping.ts';
 import { sha256Hex } from '../../src/policy/hash.ts';
 import { NONE, type SimulatedCluster } from './cluster.ts';
 import type { Event } from './events.ts';
@@ -11,7 +11,7 @@ import { toPath, type RolloutModel } from './model.ts';
 const [CLUSTERS] = kinds.CAPI_CLUSTER_VERSIONS;
 const buildWorkloads = (store: string) =>
   `args:\n- --store=${store}\n- --folder=/var/log/audit-policy-operator\n`;
-const buildProof = (store: string) => `namespace: ${nameProof(buildWorkloads(store))}\n`;
+const buildProof = (store: string) => `namespace: ${nameReceipt(buildWorkloads(store))}\n`;
 
 /** The objects of `enrol --store`, and what Cluster API records about them. As there, a binding outlives the set and the label. */
 export class Shipping {
@@ -33,7 +33,7 @@ export class Shipping {
     this.#stores.set(namespace, store);
     this.#patch(kinds.RESOURCE_SETS, { namespace, name: SHIPPING }, {});
     this.#patch(kinds.CONFIG_MAPS, { namespace, name: SHIPPING }, { data: { a: buildWorkloads(store) } });
-    this.#patch(kinds.CONFIG_MAPS, { namespace, name: SHIPPING_PROOF }, { data: { a: buildProof(store) } });
+    this.#patch(kinds.CONFIG_MAPS, { namespace, name: RECEIPT }, { data: { a: buildProof(store) } });
   }
 
   label(cluster: SimulatedCluster, value: string | null = 'enabled'): void {
@@ -46,9 +46,7 @@ export class Shipping {
     const store = this.#stores.get(cluster.namespace);
     if (store === undefined || !this.isLabelled(cluster)) return;
     this.#shippedTo.set(cluster, store);
-    const resources = [
-      { name: SHIPPING_PROOF, applied: true, hash: `sha256:${sha256Hex(buildProof(store))}` },
-    ];
+    const resources = [{ name: RECEIPT, applied: true, hash: `sha256:${sha256Hex(buildProof(store))}` }];
     const name = String(at(this.#model.api.objects.get(toPath(CLUSTERS, cluster)), 'metadata', 'name'));
     this.#patch(
       kinds.RESOURCE_SET_BINDINGS,
@@ -73,12 +71,15 @@ export class Shipping {
   /** Whether replacing the cluster's nodes would delete a log that the guarantee covers. */
   isAtRisk(cluster: SimulatedCluster): boolean {
     const { mountedHash, name, namespace, traits } = cluster;
-    const isCovered = traits.hasClass === true || traits.injection !== undefined || this.isLabelled(cluster);
+    const hasSetting = traits.hasClass === true || traits.hasKcm === true || traits.injection !== undefined;
+    const isCovered = hasSetting || cluster.isPolicyRequired || this.isLabelled(cluster);
     const audits = mountedHash !== NONE || traits.hasOwnPolicy === true;
     const store = this.isLabelled(cluster) ? this.#stores.get(namespace) : undefined;
     const hasProof = store !== undefined && this.#shippedTo.get(cluster) === store;
     const isWaived = (this.#model.logWaiver ?? this.#model.deployments.get(name)?.log) !== undefined;
-    return isCovered && audits && cluster.consumesPolicy && !hasProof && !isWaived;
+    return (
+      isCovered && audits && cluster.consumesPolicy && !hasProof && !isWaived && !this.#model.areLogsWaived
+    );
   }
 
   /** Makes Cluster API name a guard for each Machine of this cluster that cannot drain, as it does in the long test `shipping`. */

@@ -30,10 +30,17 @@ export async function addNode(api: Api, server: ControlPlane, root: string) {
     shipper: await readTemplate('daemonsets/audit-log-shipper'),
     guard: await readTemplate('deployments/audit-log-guard'),
   };
-  const kubeconfig = join(server.dir, 'shipper-kubeconfig');
-  const token = await createToken(api, 'audit-log-shipping', 'audit-log-shipper');
-  const ca = readFileSync(server.caFile, 'utf8');
-  writeFileSync(kubeconfig, renderKubeconfig({ server: server.url, ca, token }));
+  const logIn = async (name: keyof typeof templates) => {
+    const path = join(server.dir, `${name}-kubeconfig`);
+    const account = String(dig(templates[name], 'spec', 'serviceAccountName'));
+    const token = await createToken(api, 'audit-log-shipping', account);
+    writeFileSync(
+      path,
+      renderKubeconfig({ server: server.url, ca: readFileSync(server.caFile, 'utf8'), token }),
+    );
+    return path;
+  };
+  const [kubeconfig, guardKubeconfig] = [await logIn('shipper'), await logIn('guard')];
 
   function setReady(path: string, status: string, seconds = 0) {
     const lastTransitionTime = new Date(Date.now() - seconds * 1000).toISOString().replace(/\.\d+/, '');
@@ -62,9 +69,9 @@ export async function addNode(api: Api, server: ControlPlane, root: string) {
   }
 
   /** Starts a guard, and asks it to stop, as the kubelet does after an eviction. */
-  async function evictGuard(folder = root) {
+  async function evictGuard(folder = root, { isSignalLost = false } = {}) {
     const child = spawn(process.execPath, [PROGRAM, ...moveArgs(templates.guard.spec, folder)], {
-      env: { KUBECONFIG: kubeconfig },
+      env: { KUBECONFIG: guardKubeconfig, HOSTNAME: isSignalLost ? 'guard' : 'another-guard' },
     });
     endWithThisProcess(child);
     const ended = once(child, 'close').then(([code]: unknown[]) => code);
@@ -72,7 +79,7 @@ export async function addNode(api: Api, server: ControlPlane, root: string) {
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (chunk) => (output += String(chunk)));
     await eventually(() => assert.match(output, /guarding/));
-    child.kill();
+    if (!isSignalLost) child.kill();
     const hold = async () => {
       await eventually(async () =>
         assert.ok(dig(await api.find(`${NAMESPACE}/configmaps/holds`), 'data', 'node-1')),
@@ -82,7 +89,7 @@ export async function addNode(api: Api, server: ControlPlane, root: string) {
       await sleep(300);
       assert.equal(child.exitCode, null);
     };
-    return { ended, hold };
+    return { ended, hold, readOutput: () => output, isRunning: () => child.exitCode === null };
   }
 
   const annotations = {

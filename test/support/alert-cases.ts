@@ -38,6 +38,9 @@ const RECORDS_NOTHING =
   'audit_policy_cluster_problem{problem="records-nothing",cluster_namespace="fleet",cluster_name="a"}';
 export const UNAUDITED = RECORDS_NOTHING.replace('records-nothing', 'unaudited');
 const STUCK = RECORDS_NOTHING.replace('records-nothing', 'stuck');
+const GUARD = RECORDS_NOTHING.replace('records-nothing', 'guard');
+const GUARD_EXPIRED = RECORDS_NOTHING.replace('records-nothing', 'guard-expired');
+const LOG_NOT_KEPT = RECORDS_NOTHING.replace('records-nothing', 'log-not-kept');
 const STARTED = 'process_start_time_seconds{}';
 const MINIMUM = 'audit_policy_minimum_problems{}';
 const EXPIRY = 'audit_policy_webhook_certificate_expiry_timestamp_seconds{}';
@@ -355,6 +358,49 @@ export const ALERT_CASES: Record<string, { fires: AlertCase[]; isSilent: AlertCa
         series: { [RECORDS_NOTHING]: '1x5 stale' },
         minutes: 20,
         silentFrom: 7,
+      },
+    ],
+  },
+  AuditPolicyGuardBlocksDrain: {
+    fires: [
+      {
+        when: 'a guard has blocked a drain for 15 minutes',
+        series: { [GUARD]: '1x20' },
+        minutes: 16,
+        labels: { cluster_namespace: 'fleet', cluster_name: 'a' },
+      },
+    ],
+    isSilent: [
+      { when: 'the store is back after ten minutes', series: { [GUARD]: '1x10 stale' }, minutes: 30 },
+    ],
+  },
+  AuditPolicyGuardExpired: {
+    fires: [
+      {
+        when: 'a guard has reached its limit',
+        series: { [GUARD_EXPIRED]: '1x5' },
+        minutes: 1,
+        labels: { cluster_namespace: 'fleet', cluster_name: 'a' },
+      },
+    ],
+    isSilent: [
+      {
+        when: 'a user has acknowledged that',
+        series: { [GUARD_EXPIRED]: '1x5 stale' },
+        minutes: 20,
+        silentFrom: 7,
+      },
+    ],
+  },
+  AuditPolicyLogNotKept: {
+    fires: [
+      { when: "a cluster's next edit would delete its log", series: { [LOG_NOT_KEPT]: '1x70' }, minutes: 61 },
+    ],
+    isSilent: [
+      {
+        when: 'a new cluster gets its shipping within the hour',
+        series: { [LOG_NOT_KEPT]: '1x50 stale' },
+        minutes: 70,
       },
     ],
   },

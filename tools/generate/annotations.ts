@@ -111,7 +111,7 @@ const FOR_USERS: readonly Row[] = [
     ANNOTATION_LOG,
     BOTH,
     '`own-collector`, `disposable`',
-    'Lets an update replace nodes [without proof that their log is shipped](../shipping.md#what-an-edit-waits-for). As a label of a Machine, `disposable` releases its guard.',
+    'Lets an update replace nodes [whose logs are not shipped](../shipping.md#what-an-edit-waits-for). As a label of a Machine, `disposable` releases its guard.',
   ],
   [
     ANNOTATION_KUBERNETES_VERSION,

@@ -29,7 +29,7 @@ const OBJECTS: Readonly<Record<string, string>> = {
   'status --minimum':
     '{summary: {result: kept|unconfirmed|unknown|noPolicy|broken, clusters, kept, broken, noPolicy, unknown, unconfirmed}, demands: [{rule, reason, isWarning, result, kept, since, findings: [{result, clusters, message, cause: {policy, hash, rule, example}}]}], clusters: [{namespace, name, evidence: confirmed|unconfirmed|unknown|none|noLog, since, note, revisions: [{policy, hash}], periods: [PERIOD]}]}',
   verify:
-    '{clusters: [{namespace, name, result: enforced|not enforced|unknown, reason, policy, hash, text, writtenAt, checkedAt, kubeconfig, server, method: flagz|pods, live, apiServers: [{startTime, auditPolicyFile, auditLogPath, auditWebhookConfigFile, result, reason}], shipping: {result: shipping|not shipping|events lost|unknown, problems}}]}',
+    '{clusters: [{namespace, name, result: enforced|not enforced|unknown, reason, policy, hash, text, writtenAt, checkedAt, kubeconfig, server, method: flagz|pods, live, apiServers: [{startTime, auditPolicyFile, auditLogPath, auditWebhookConfigFile, result, reason}], shipping: {result: shipping|not shipping|unprotected|events lost|unknown, problems}}]}',
   'adopt --check':
     '{clusters: [{namespace, name, outlook, willRoll, policy, inPlace, wanted, reason, message, unread: [cluster|controlPlane|revisions]}], references: [{namespace, clusters, from, to, diff, leaks}], summary: {willRoll, byOutlook: {OUTLOOK: count}}}',
   check:

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { getList } from '../../api/json.ts';
 import * as kinds from '../../api/kinds.ts';
 import { LABEL_SHIPPING } from '../../api/names.ts';
-import { GUARD, SHIPPER, SHIPPING, PROOF_NAMES } from '../../api/shipping.ts';
+import { GUARD, SHIPPER, SHIPPING, RECEIPT_NAMES } from '../../api/shipping.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
 import { isKubeError } from '../../framework/kube/errors.ts';
 import { listAll } from '../../framework/kube/list-all.ts';
@@ -36,7 +36,7 @@ interface Result {
 const MAX_PARALLEL_CLUSTERS = 8;
 const [CLUSTERS] = kinds.CAPI_CLUSTER_VERSIONS;
 const RBAC = 'rbac.authorization.k8s.io/v1';
-/** The bindings go first, because a guard that has lost its permissions ends its hold. */
+/** The bindings go first, because a guard that has lost its permissions unblocks its drain. */
 const RBAC_KINDS = [
   kinds.clusterScoped(RBAC, 'clusterrolebindings', 'ClusterRoleBinding'),
   kinds.namespaced(RBAC, 'rolebindings', 'RoleBinding'),
@@ -50,7 +50,7 @@ Examples:
   $ ${name} unship --all -A
 
 Removes the label ${LABEL_SHIPPING} from each Cluster, and deletes
-the shipper, the guards and the proof, using the Secret <cluster>-kubeconfig.
+the shipper, the guards and their Namespaces, using the Secret <cluster>-kubeconfig.
 Unsent events stay on the nodes. If Git has the label, remove it there first.
 Exit code: 0 success, 1 a cluster was not found or not cleaned, 2 usage error,
 or the management cluster cannot be read.`;
@@ -118,7 +118,7 @@ async function tryUnship(client: KubeClient, cluster: CapiCluster, io: Io): Prom
   }
 }
 
-/** The binding's entry would keep Cluster API from installing the shipper again, and would still count as proof. */
+/** The binding's entry would keep Cluster API from installing the shipper again, and would still count as a receipt. */
 async function unship(client: KubeClient, { name, namespace }: CapiCluster, io: Io): Promise<void> {
   const id = { name, namespace };
   const { connection } = await readClusterAccess(client, id, io.env);
@@ -143,8 +143,9 @@ async function deleteWorkloads(client: KubeClient): Promise<void> {
       if (!isKubeError(error, 'NotFound')) throw error;
     });
   for (const kind of RBAC_KINDS)
-    await remove(kind, { name: SHIPPER, ...(kind.namespaced && { namespace: 'kube-system' }) });
-  const isOwn = (name: string) => name === SHIPPING || name.match(PROOF_NAMES)?.[0] === name;
+    for (const name of [SHIPPER, GUARD])
+      await remove(kind, { name, ...(kind.namespaced && { namespace: 'kube-system' }) });
+  const isOwn = (name: string) => name === SHIPPING || name.match(RECEIPT_NAMES)?.[0] === name;
   for (const { deleting, name } of await listAll(client, kinds.NAMESPACES, {}, readObjectMeta))
     if (isOwn(name) && !deleting) await remove(kinds.NAMESPACES, { name });
   // On a broken node, a guard would stay for its whole grace period.

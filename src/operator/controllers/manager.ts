@@ -24,6 +24,8 @@ export interface ManagerOptions extends ControllerSettings {
   client: KubeClient;
   /** The namespaces to watch. Defaults to all namespaces. */
   namespaces?: readonly string[];
+  /** True if no cluster's edit waits for shipping. */
+  areLogsWaived?: boolean;
   services?: readonly ServiceFactory[];
   /** Enables leader election. Omit this option if only one replica runs. */
   election?: Pick<
@@ -72,6 +74,7 @@ const HANDOVER_TIMEOUTS = { drainTimeoutMs: 600, flushTimeoutMs: 300 };
 export async function runManager(options: ManagerOptions, signal: AbortSignal): Promise<void> {
   const { client, clock, random, logger, metrics, readiness } = options;
   const cache = new ClusterStore();
+  cache.areLogsWaived = () => options.areLogsWaived === true;
   const reflectors = new Reflectors(cache, { ...options, injection: options.settings.injection });
   const isCacheReady = (namespace: string): boolean => reflectors.isSynced(namespace);
   readiness?.add('cache', () => reflectors.isReady);
@@ -90,7 +93,11 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
       ),
     problems: () => {
       const clusters = observeAll();
-      return [...listProblems(clusters, clock.now()), ...listContradictions(clusters)];
+      return [
+        ...listProblems(clusters, clock.now()),
+        ...listContradictions(clusters),
+        ...(controllers?.listLogProblems(clusters) ?? []),
+      ];
     },
     longestWaitSeconds: () => measureLongestWait(observeAll()),
     clustersAwaitingCanary: () => controllers?.countAwaitingCanary() ?? 0,

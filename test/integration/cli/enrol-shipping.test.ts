@@ -1,9 +1,12 @@
 // `enrol --store` and `--log` on a real API server, with the real kubectl. The steps build on each other.
 import { existsSync, globSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { nameProof } from '../../../src/operator/plan/objects/shipping.ts';
+import { nameReceipt } from '../../../src/operator/plan/objects/shipping.ts';
 import { startFleet, type Fleet } from '../../shipper/fleet.ts';
-import { deploymentManifest } from '../../support/fleet.ts';
+import { parseManifests } from '../../support/chart.ts';
+import { deploymentManifest, releaseManifest } from '../../support/fleet.ts';
+import { installCrdFiles } from '../../support/install-crds.ts';
+import { dig } from '../../support/json.ts';
 import * as kinds from '../../support/kinds.ts';
 import { TestFolder } from '../../unit/cli/run.ts';
 
@@ -32,6 +35,28 @@ const buildOwnLog = (path: string, hostPath: string, ...flags: object[]) => ({
 let fleet: Fleet;
 const enrol = (folder: string, ...args: string[]) => fleet.run('enrol', join(ROOT, folder), ...args);
 const apply = (folder: string) => fleet.shell(`kubectl apply -k ${join(ROOT, folder)}`);
+const listChecked = (folder: string) =>
+  parseManifests(read(`${folder}/shipping/checked-clusters.txt`)).map(({ metadata }) =>
+    [dig(metadata, 'namespace'), dig(metadata, 'name')].join('/'),
+  );
+const readLoginName = () => /secretName: ([\w-]+)/.exec(read(WORKLOADS))?.[1];
+/** Returns the Secrets that Cluster API would apply to a namespace's clusters, by name. */
+async function readLogins(namespace: string) {
+  const { data = {} } = await fleet.admin.get(kinds.secrets(namespace, 'audit-store'));
+  const secrets = Object.values(data).flatMap((text) => parseManifests(atob(String(text))));
+  return Object.fromEntries(
+    secrets.map(({ data, metadata }) => [String(dig(metadata, 'name')), atob(String(dig(data, 'token')))]),
+  );
+}
+const storeLogin = (store: string, token: string) =>
+  fleet.run(
+    'store-login',
+    join(ROOT, 'audit'),
+    '--store',
+    store,
+    '--token-file',
+    files.write('token', token),
+  );
 async function enrolElsewhere(key: string, config?: object, kind?: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
   await fleet.create(key, config, kind);
@@ -89,14 +114,24 @@ test("--store adds shipping to that folder with the operator's image, and ends t
   expect(code).toBe(0);
   expect(read('audit/base/policy.yaml')).not.toContain('auditpolicy.dev/log');
   expect(read(WORKLOADS).match(/image: audit-policy-operator:\d/g)).toHaveLength(2);
-  await apply('audit');
-  await fleet.shell(/kubectl label .*/.exec(out)![0]);
+  expect(await apply('audit')).not.toContain('audit-log');
+  for (const [command] of out.matchAll(/kubectl (?:apply|label) .*/g)) await fleet.shell(command);
+  expect(
+    out
+      .trimEnd()
+      .split(/\n(?=[A-Z])/)
+      .at(-1),
+  ).toContain('loki-rules.yaml');
   expect(await fleet.shell('kubectl get clusters -A -l auditpolicy.dev/shipping=enabled -o name')).toMatch(
     /staging.*edge/s,
   );
   expect(
     (await fleet.shell('kubectl get clusterresourcesets,machinedrainrules -A -o name')).match(/\n/g),
-  ).toHaveLength(4);
+  ).toHaveLength(6);
+  const { spec } = await fleet.admin.get(
+    '/apis/cluster.x-k8s.io/v1beta2/namespaces/fleet/machinedrainrules/audit-log-shipping-last',
+  );
+  expect(spec?.drain).toEqual({ behavior: 'Drain', order: 2 ** 31 - 1 });
   await fleet.shell(`kubectl apply -f ${join(ROOT, WORKLOADS)}`);
   expect((await fleet.run('validate', join(ROOT, 'audit'))).text).not.toMatch(/warning|error/);
 });
@@ -106,6 +141,35 @@ test('a repeated run changes nothing', async () => {
   for (const args of [STORE, []]) expect((await enrol('audit', '-A', ...args)).code).toBe(0);
   expect(snapshot()).toEqual(before);
   expect((await fleet.run('diff', '-k', join(ROOT, 'audit'))).text).not.toContain('Every shipper restarts');
+});
+
+test('the manifests allow egress under a default-deny policy', async () => {
+  const { spec } = await fleet.admin.get(
+    '/apis/networking.k8s.io/v1/namespaces/audit-log-shipping/networkpolicies/audit-log-shipping',
+  );
+  expect(spec).toMatchObject({ policyTypes: ['Egress'], egress: [{}] });
+});
+
+test('store-login creates and rotates the login in every namespace, and check names a namespace without it', async () => {
+  for (const token of ['first', 'second']) {
+    expect((await storeLogin('https://logs.example/otlp', token)).code).toBe(0);
+    for (const namespace of ['fleet', 'live'])
+      expect(await readLogins(namespace)).toEqual({ [readLoginName()!]: token });
+  }
+  const { metadata } = await fleet.admin.get(kinds.secrets('live', 'audit-store'));
+  expect(metadata.ownerReferences).toMatchObject([{ kind: 'Namespace', name: 'live' }]);
+  expect((await fleet.run('check', '-A')).text).not.toContain('no login');
+  await fleet.admin.delete(kinds.secrets('live', 'audit-store'));
+  expect((await fleet.run('check', '-A')).text).toContain('warning: namespace live has no login');
+});
+
+test.each([
+  ['another store', 'https://other.example', 'third'],
+  ['an empty token', 'https://logs.example', '\n'],
+  ['a token with a space', 'https://logs.example', 'token: third'],
+])('store-login stores nothing for %s', async (_, store, token) => {
+  expect((await storeLogin(store, token)).code).toBe(2);
+  expect(Object.values(await readLogins('fleet'))).toEqual(['second']);
 });
 
 test('a folder whose shipping was deleted is rejected', async () => {
@@ -131,7 +195,7 @@ test.each([
     false,
   ]);
   expect(readProof()).not.toBe(before);
-  expect([...new Set(text.match(/audit-log-shipped-\w+/g)), nameProof(text)]).toEqual([
+  expect([...new Set(text.match(/audit-log-shipped-\w+/g)), nameReceipt(text)]).toEqual([
     readProof(),
     readProof(),
   ]);
@@ -139,14 +203,25 @@ test.each([
   await fleet.shell(`kubectl apply -f ${join(ROOT, WORKLOADS)}`);
 });
 
+test("another store has a login of its own, and the first store's stays for a revert", async () => {
+  const before = await readLogins('fleet');
+  expect(before).not.toHaveProperty(readLoginName()!);
+  expect(read(WORKLOADS)).toContain('--login-for=https://other.example\r');
+  edit(WORKLOADS, '- --ca-file', '# - --ca-file');
+  expect((await storeLogin('https://other.example', 'third')).code).toBe(0);
+  expect(await readLogins('fleet')).toEqual({ ...before, [readLoginName()!]: 'third' });
+});
+
 test('an address that was edited by hand gets its proof from the next run', async () => {
   const before = readProof();
-  edit(WORKLOADS, 'other.example', 'third.example');
+  const login = readLoginName();
+  edit(WORKLOADS, 'other.example/', 'third.example/');
   const preview = async () => (await fleet.run('diff', '-k', join(ROOT, 'audit'))).text;
   expect(await preview()).toContain('edited by hand, so every edit would wait');
   await enrol('audit', '-A');
   expect(await preview()).not.toContain('edited by hand, so every edit would wait');
-  expect([readProof() === before, nameProof(read(WORKLOADS))]).toEqual([false, readProof()]);
+  expect(readLoginName()).not.toBe(login);
+  expect([readProof() === before, nameReceipt(read(WORKLOADS))]).toEqual([false, readProof()]);
 });
 
 test("--store enrols no cluster, and leaves another folder's namespace alone", async () => {
@@ -158,6 +233,7 @@ test("--store enrols no cluster, and leaves another folder's namespace alone", a
   expect(text).toMatch(/Namespace solo gets no shipping.*team\/first: Not enrolled/s);
   await enrol('audit', '-A');
   expect(await apply('audit')).toMatch(/clusterdeployment\S*first created/);
+  await apply('audit/shippers');
 });
 
 test('clusters that are enrolled elsewhere ship their own log, unless they cannot', async () => {
@@ -165,10 +241,10 @@ test('clusters that are enrolled elsewhere ship their own log, unless they canno
   await enrolElsewhere('team/odd', buildOwnLog('/logs/api.json', '/srv/audit'));
   await enrolElsewhere('live/pods', undefined, 'K0smotronControlPlane');
   const before = readProof();
-  const { out, text } = await enrol('audit', '-A');
+  const { text } = await enrol('audit', '-A');
   expect(text).toMatch(/live\/pods: Skipped for shipping, because its control plane is hosted/);
   expect(text).toMatch(/team\/odd: Skipped/);
-  expect(/kubectl label \S+ (.*?) auditpolicy/.exec(out)?.[1]).toBe('-n team first own');
+  expect(listChecked('audit')).toEqual(['team/first', 'team/own']);
   expect(read(WORKLOADS).match(/--file=\/node\/srv\/audit\/api.log|path: \/srv\/audit\b/g)).toHaveLength(4);
   expect(readProof()).not.toBe(before);
   expect(await apply('audit')).not.toMatch(/clusterauditpolicy.* created/);
@@ -190,7 +266,10 @@ test('a folder for a fleet with manifests of its own has only shipping, and leav
 test('a namespace that only ships can get a cluster of the folder later', async () => {
   await fleet.create('solo/new');
   expect((await enrol('logs', '-A', '--first', 'new')).code).toBe(0);
-  expect(await apply('logs')).toMatch(/clusterauditpolicy.*baseline created/);
+  const applied = await apply('logs');
+  expect(applied).toMatch(/clusterauditpolicy.*baseline created/);
+  expect(applied).not.toContain('audit-log');
+  expect(await apply('logs/shippers')).toMatch(/clusterresourceset.*unchanged/);
 });
 
 test('check names each cluster whose next edit would wait, with both remedies', async () => {
@@ -220,8 +299,90 @@ test('a cluster whose policy may record credentials gets a label command of its 
   await fleet.shell(`kubectl audit-policy generate baseline --name own -n broad | kubectl apply -f - &&
     kubectl annotate clusterauditpolicy -n broad own auditpolicy.dev/accepted-gaps=records-secrets-50fc0cd5`);
   const { out } = await enrol('rest', '-A', ...STORE);
-  const [ordinary, exposed] = out.split('credentials', 2);
-  expect(ordinary).toMatch(/kubectl label .* -n plain two /);
-  expect(ordinary).not.toMatch(/kubectl label .*(?:-n broad|--all)/);
+  const [, exposed] = out.split('credentials', 2);
+  expect(listChecked('rest')).toContain('plain/two');
+  expect(listChecked('rest')).not.toContain('broad/one');
   expect(exposed).toMatch(/kubectl label .* -n broad one /);
+});
+
+test("the guard tolerates a control plane's taints", async () => {
+  const taints = ['example.com/etcd', 'on'].map((key) => ({ key, effect: 'NoSchedule' }));
+  await fleet.create('team/tainted', { joinConfiguration: { nodeRegistration: { taints } } });
+  for (let run = 0; run < 2; run++) await enrol('audit', '-A');
+  await fleet.shell(`kubectl apply -f ${join(ROOT, WORKLOADS)}`);
+  await apply('audit');
+  expect(
+    await fleet.shell(
+      "kubectl get deployment -n audit-log-shipping audit-log-guard -o jsonpath='{..tolerations[3:].key}'",
+    ),
+  ).toBe('example.com/etcd on');
+});
+
+test.each([
+  ['team', 'kubectl audit-policy unship -n team hardened'],
+  ['bare', 'kubectl label clusters.cluster.x-k8s.io -n bare hardened auditpolicy.dev/shipping-'],
+])(
+  'enrol and check fail for a labelled cluster of namespace %s that is left out',
+  async (namespace, command) => {
+    await fleet.create(`${namespace}/hardened`, buildOwnLog('/logs/api.log', '/srv/hardened'));
+    await fleet.shell(`kubectl label clusters.cluster.x-k8s.io -n ${namespace} hardened auditpolicy.dev/shipping=enabled
+    kubectl create secret generic hardened-kubeconfig -n ${namespace} --from-file=value=${fleet.server.kubeconfig}`);
+    const listFailures = async () => (await fleet.run('check', '-A')).out.match(/✗ .*hardened.*/g) ?? [];
+    const before = snapshot();
+    const { code, out } = await enrol('audit', '-A');
+    expect([code, snapshot(), out.trimEnd().split('\n').at(-1)?.trim()]).toEqual([2, before, command]);
+    expect(await listFailures()).toEqual([expect.stringContaining(command)]);
+    await fleet.shell(command);
+    expect([(await enrol('audit', '-A')).code, await listFailures()]).toEqual([1, []]);
+  },
+);
+
+test('a k0s cluster is not protected until k0smotron 2.3 has written its status', async () => {
+  await installCrdFiles(fleet.admin, [
+    'test/crds/control-planes/controlplane.cluster.x-k8s.io_k0scontrolplanes.yaml',
+  ]);
+  const path = '/apis/controlplane.cluster.x-k8s.io/v1beta2/namespaces/k0s/k0scontrolplanes';
+  await enrolElsewhere('k0s/edge', undefined, 'K0sControlPlane');
+  const extraArgs = {
+    'audit-policy-file': '/policy.yaml',
+    'audit-log-path': '/var/log/kubernetes/audit/audit.log',
+  };
+  await fleet.admin.create(path, {
+    apiVersion: 'controlplane.cluster.x-k8s.io/v1beta2',
+    kind: 'K0sControlPlane',
+    metadata: { name: 'edge-cp' },
+    spec: {
+      replicas: 3,
+      machineTemplate: {
+        infrastructureRef: { apiVersion: 'example.com/v1', kind: 'MachineTemplate', name: 'edge' },
+      },
+      k0sConfigSpec: { args: ['--enable-worker'], k0s: { spec: { api: { extraArgs } } } },
+    },
+  });
+  await fleet.admin.create(kinds.helmReleases('k0s'), releaseManifest('edge'));
+  const { out, text } = await enrol('k0s', '-n', 'k0s', ...STORE);
+  expect(text).toMatch(/k0s\/edge: Not protected.*k0smotron 2.3/);
+  await apply('k0s');
+  await fleet.shell(`${/kubectl label .*/.exec(out)![0]}
+    kubectl label clusters.cluster.x-k8s.io -n k0s edge helm.toolkit.fluxcd.io/name=edge
+    kubectl audit-policy generate baseline --name own -n k0s | kubectl apply -f -
+    kubectl create secret generic edge-kubeconfig -n k0s --from-file=value=${fleet.server.kubeconfig}`);
+  const listMentions = async () => {
+    const answers = [
+      await enrol('k0s', '-n', 'k0s'),
+      await fleet.run('verify', '-n', 'k0s', 'edge'),
+      await fleet.run('check', '-n', 'k0s'),
+    ];
+    return answers.map((answer) => answer.text.includes('k0smotron 2.3'));
+  };
+  expect(await listMentions()).toEqual([true, true, true]);
+  const condition = {
+    type: 'Deleting',
+    status: 'False',
+    reason: 'NotDeleting',
+    message: '',
+    lastTransitionTime: '2027-01-01T00:00:00Z',
+  };
+  await fleet.admin.patchStatus(`${path}/edge-cp`, { conditions: [condition] });
+  expect(await listMentions()).toEqual([false, false, false]);
 });

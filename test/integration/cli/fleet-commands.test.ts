@@ -2,7 +2,9 @@
 // each other.
 import { appendFileSync, globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { SHIPPING_FILES } from '../../../src/cli/commands/enrol/shipping/manifests.ts';
 import { startControlPlane, type ControlPlane } from '../../control-plane/start.ts';
+import { writeFiles } from '../../fixtures/released/shipping.ts';
 import { ShipProcess } from '../../shipper/process.ts';
 import { OtlpStore } from '../../shipper/store.ts';
 import { apiFromKubeconfig } from '../../support/api.ts';
@@ -79,6 +81,21 @@ test('enrol writes a ClusterDeployment only for the cluster that has none', asyn
   expect(globSync('**/cluster-*.yaml', { cwd: path }).map((file) => basename(file))).toEqual([
     'cluster-other.yaml',
   ]);
+});
+
+test("store-login gives the folder's namespace a Secret for Cluster API", async () => {
+  const [path, store] = [join(folder.path, 'logs'), 'https://logs.example'];
+  const workloads = SHIPPING_FILES['workloads.yaml'].replace('ORIGIN', store);
+  writeFiles(path, {
+    'shipping/kustomization.yaml': 'resources: []',
+    'shipping/workloads.yaml': workloads,
+    'shippers/kustomization.yaml': `resources: [${s.namespace}]`,
+    [`shippers/${s.namespace}/kustomization.yaml`]: 'resources: [../../shipping]',
+  });
+  const args = ['--store', store, '--token-file', folder.write('token', 'secret')];
+  expect(await runOn(server.kubeconfig, ['store-login', path, ...args])).toMatchObject({ code: 0 });
+  const { data } = await s.api.get(kinds.secrets(s.namespace, 'audit-store'));
+  expect(atob(String(data?.['secret.yaml']))).toContain(btoa('secret'));
 });
 
 test('unship removes the label and the namespace', async () => {

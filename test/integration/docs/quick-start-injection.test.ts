@@ -80,11 +80,11 @@ afterAll(async () => {
   await server.stop();
 });
 
-test('the installation and six commands update each of twelve clusters once, staging first', async () => {
+test('the installation and seven commands update each of twelve clusters once, staging first', async () => {
   const install =
     readSectionCommands('docs/install.md').find((each) => each.startsWith('helm install')) ?? 'false';
   expect(await reader.run(install)).toMatchObject({ code: 0 });
-  expect(STEPS).toHaveLength(6);
+  expect(STEPS).toHaveLength(7);
   for (const [index, { command, output }] of STEPS.entries()) {
     const answer = await paste(command);
     expect(answer).toEqual({

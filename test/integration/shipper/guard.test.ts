@@ -28,6 +28,16 @@ const withClient = <T>(work: Parameters<typeof withWorkloadCluster<T>>[1]) =>
   withWorkloadCluster(loadConnection({ path: node.kubeconfig, env: {} }), work);
 const verify = () => withClient(inspectShippers);
 
+function reconcile(): Promise<void> {
+  const options = {
+    node: 'node-1',
+    receipt: node.proof,
+    logger: createLogger('silent'),
+    signal: new AbortController().signal,
+  };
+  return withClient((client) => new Keeper({ ...options, client, findProblem: () => undefined }).reconcile());
+}
+
 async function evictDuringOutage() {
   store.reply = () => ({ status: 401 });
   log();
@@ -84,6 +94,41 @@ test('a guard holds a drain until the store has the log, whatever signal follows
   expect(dig(await fleet.admin.get(`${NAMESPACE}/configmaps/holds`), 'data')).toBeUndefined();
 });
 
+test('a guard also blocks a drain while another node has no shipper, and verify reports that node if it is deleted', async () => {
+  const labels = { 'node-role.kubernetes.io/control-plane': '' };
+  await fleet.admin.create('/api/v1/nodes', { metadata: { name: 'node-2', labels } });
+  await node.cordon(true);
+  const guard = await node.evictGuard();
+  await eventually(() => expect(guard.readOutput().match(/"peers":\["node-2"\]/g)).toHaveLength(2));
+  await reconcile();
+  expect(guard.isRunning()).toBe(true);
+  await fleet.admin.delete('/api/v1/nodes/node-2');
+  expect(await guard.ended).toBe(0);
+  expect(await verify()).toEqual({
+    result: 'events lost',
+    problems: [expect.stringMatching(/"node-2".*no running shipper/)],
+  });
+  await fleet.admin.delete(`${NAMESPACE}/configmaps/holds`);
+});
+
+test('a guard whose signal came before its start ends all the same', async () => {
+  await fleet.admin.delete(`${NAMESPACE}/pods/guard`);
+  expect(await (await node.evictGuard(root, { isSignalLost: true })).ended).toBe(0);
+  await fleet.admin.delete(`${NAMESPACE}/pods/guard`, { gracePeriodSeconds: '0' });
+  await node.createPod('guard');
+});
+
+test("the guard's token cannot patch or delete Pods", async () => {
+  const ask = (account: string) =>
+    fleet.shell(`for verb in patch delete; do
+      kubectl auth can-i $verb pods -n audit-log-shipping --as system:serviceaccount:audit-log-shipping:${account} || true
+    done`);
+  const account = await fleet.shell(
+    'kubectl get deployment -n audit-log-shipping audit-log-guard -o jsonpath={..serviceAccountName}',
+  );
+  expect([await ask(account), await ask('audit-log-shipper')]).toEqual(['no\nno\n', 'yes\nyes\n']);
+});
+
 test('a guard lets go when its node is uncordoned', async () => {
   const guard = await evictDuringOutage();
   await node.cordon(false);
@@ -131,13 +176,7 @@ test.each([
   if (!(await fleet.admin.find(pod))) await node.createPod('guard');
   await fleet.admin.delete(pod);
   await node.setReady(path, 'False', seconds);
-  const options = {
-    node: 'node-1',
-    proof: node.proof,
-    logger: createLogger('silent'),
-    signal: new AbortController().signal,
-  };
-  await withClient((client) => new Keeper({ ...options, client, findProblem: () => undefined }).reconcile());
+  await reconcile();
   expect((await fleet.admin.find(pod)) !== undefined).toBe(stays);
   await node.setReady(path, 'True');
 });

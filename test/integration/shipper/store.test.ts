@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { assertShortened, buildEvent } from '../../collectors/large-events.ts';
 import { ShipProcess } from '../../shipper/process.ts';
@@ -213,4 +213,38 @@ test.each([
   ]);
   expect([code, err]).toEqual([2, expect.stringContaining(option)]);
   expect(err).not.toContain('hush');
+});
+
+test('a shipper is unready while the store is more than a minute behind', async () => {
+  write(EVENT);
+  await shipper.start();
+  const shipped = `${root}/var/lib/audit-log-shipper/shipped`;
+  await eventually(() => expect(readdirSync(dirname(shipped))).toContain('shipped'));
+  store.reply = () => ({ status: 503 });
+  write(EVENT);
+  await eventually(() => expect(store.requests.length).toBeGreaterThan(3));
+  const isReadyWithLag = async (seconds: number) => {
+    const time = new Date(Date.now() - seconds * 1000);
+    utimesSync(shipped, time, time);
+    return shipper.isReady();
+  };
+  await eventually(async () =>
+    expect([await isReadyWithLag(30), await isReadyWithLag(61)]).toEqual([true, false]),
+  );
+  store.reply = () => ({ status: 200 });
+  await eventually(async () => expect(await shipper.isReady()).toBe(true));
+});
+
+test.each([
+  ['that store', () => store.url, 'Bearer secret'],
+  ['another store', () => 'https://other.example', undefined],
+])('a login for %s goes only there', async (_, getOrigin, authorization) => {
+  writeFileSync(`${root}/store/token`, 'secret');
+  write(EVENT);
+  shipper = new ShipProcess(root, ['--cluster=edge-1', `--store=${store.url}/otlp`], {
+    NODE_EXTRA_CA_CERTS: `${root}/ca.crt`,
+  });
+  await shipper.start(`--login-for=${getOrigin()}`);
+  await waitForEvent();
+  expect(store.requests.map(({ headers }) => headers.authorization)).toEqual([authorization]);
 });

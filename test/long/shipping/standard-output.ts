@@ -30,11 +30,11 @@ export async function shipStandardOutput(site: Site, store: Store): Promise<void
     const first = await site.waitForPolicy('Succeeded');
     const requests = await startRequests(site, store);
 
-    site.record('2. diff warns, and the cluster opts in before its token exists');
+    site.record('2. diff forecasts the wait, and the cluster opts in before its token exists');
     writePolicy('after');
     assert.match(
       await site.run('kubectl audit-policy diff -n fleet -f policy.yaml || [ $? = 1 ]'),
-      /enrol FOLDER -A --store URL/,
+      /would wait for shipping/,
     );
     const output = await site.run(
       `kubectl audit-policy enrol shipping -n fleet --store ${gateway.url} --image ${IMAGE}`,
@@ -50,7 +50,7 @@ export async function shipStandardOutput(site: Site, store: Store): Promise<void
     assert.equal(site.provider.bootCount, 3);
 
     site.record('3. the token arrives, and the edit starts');
-    await createToken(site);
+    await createToken(site, output);
     await site.assertNodesRun(await site.waitForPolicy('Succeeded', first), 3);
     requests.stop();
     assert.deepEqual(await requests.takeMissing(), []);

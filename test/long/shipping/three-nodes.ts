@@ -25,7 +25,14 @@ export async function followReadme(site: Site, store: Store): Promise<void> {
     await createCluster(site);
     await enrol(site, gateway);
     const requests = await startRequests(site, store);
-    for (const step of [editWell, editWithExpiredToken, editBadly, updateImage]) {
+    for (const step of [
+      editWithoutImage,
+      failInMidDrain,
+      replaceWithExpiredToken,
+      editWithExpiredToken,
+      editBadly,
+      updateImage,
+    ]) {
       await step(site, gateway);
       assert.deepEqual(await requests.takeMissing(), []);
     }
@@ -57,7 +64,6 @@ async function createCluster(site: Site): Promise<void> {
 
 async function enrol(site: Site, gateway: Gateway): Promise<void> {
   site.record("2. the README's commands");
-  await createToken(site);
   const commands = readSectionCommands('README.md');
   for (const command of commands.slice(0, commands.findIndex((each) => each.includes('--watch')) + 1)) {
     const own = command
@@ -67,7 +73,9 @@ async function enrol(site: Site, gateway: Gateway): Promise<void> {
       )
       .replace(/diff .*/, '$& || [ $? = 1 ]')
       .replace('2h', '15m');
-    site.record(`$ ${own}\n${await site.run(own)}`);
+    const output = await site.run(own);
+    site.record(`$ ${own}\n${output}`);
+    if (own.includes(' enrol ')) await createToken(site, output);
   }
   assert.equal(site.provider.bootCount, 6);
 }
@@ -93,31 +101,89 @@ async function waitForUpdate(site: Site, before: readonly string[]): Promise<voi
   await waitForReason(site, 'Succeeded');
 }
 
-async function editWell(site: Site): Promise<void> {
-  site.record('3. a good edit');
+/** Once the image is back, this is an ordinary edit. */
+async function editWithoutImage(site: Site): Promise<void> {
+  site.record('3. an edit whose first new node cannot pull the image');
   const before = listNodes(site);
+  const images = 'ctr --namespace k8s.io images';
+  site.provider.imageSuffix = `${images} tag ${IMAGE} ${IMAGE}-hidden; ${images} remove ${IMAGE}`;
   await addRule(site, 'first');
+  await expectBlockedDrain(site, before, /Its\s+shipper\s+is\s+not\s+running/);
+  site.provider.imageSuffix = '';
+  await [...site.provider.hosts.values()].at(-1)?.node.run(`${images} tag ${IMAGE}-hidden ${IMAGE}`);
   await waitForUpdate(site, before);
   await until(async () =>
     assert.match(await site.run('kubectl audit-policy verify -n fleet edge-1'), /enforced +shipping/),
   );
 }
 
+/** Waits until `status` names a guard, and checks that the old nodes stay, and that `verify` has the cause. */
+async function expectBlockedDrain(site: Site, before: readonly string[], cause: RegExp): Promise<void> {
+  await until(
+    async () =>
+      assert.match(await site.readStatus(), /kubectl label machine .* auditpolicy.dev\/log=disposable/),
+    MAX_ROLLOUT_SECONDS,
+  );
+  await sleep(45_000);
+  const [status, report] = [await site.readStatus(), await readVerify(site)];
+  site.record(status + report);
+  assert.doesNotMatch(status, /Nothing to do/);
+  assert.match(report, cause);
+  assert.deepEqual(listNodes(site).slice(0, 3), before);
+}
+
+async function waitForReplacement(site: Site, machine: string): Promise<void> {
+  await until(() => assert.ok(!listNodes(site).includes(machine)), 180);
+  await until(async () => assert.equal((await listRunningGuards(site)).length, 3), MAX_ROLLOUT_SECONDS);
+  await site.run(
+    'kubectl wait -n fleet cluster/edge-1 --for=condition=ControlPlaneMachinesReady --timeout=5m',
+  );
+}
+
+async function failInMidDrain(site: Site, gateway: Gateway): Promise<void> {
+  site.record('4a. the store fails while another Pod keeps a drain open');
+  const before = listNodes(site);
+  const [first = ''] = before;
+  const overrides = JSON.stringify({
+    metadata: { finalizers: ['example.com/slow'] },
+    spec: { nodeName: first },
+  });
+  await site.run(`${WORKLOAD} run slow --image=${site.workspace.pauseImage} --overrides='${overrides}'
+    kubectl delete machine -n fleet ${first} --wait=false`);
+  await until(async () =>
+    assert.match(await site.run(`${WORKLOAD} get pod slow -o yaml`), /deletionTimestamp/),
+  );
+  await sleep(25_000);
+  gateway.failure = 503;
+  await sleep(10_000);
+  await site.run(
+    `${WORKLOAD} patch pod slow --type=json -p '[{"op":"remove","path":"/metadata/finalizers"}]'`,
+  );
+  await expectBlockedDrain(site, before, /503/);
+  gateway.failure = undefined;
+  await waitForReplacement(site, first);
+}
+
+async function replaceWithExpiredToken(site: Site, gateway: Gateway): Promise<void> {
+  site.record('4b. a replacement that is no policy edit, while the store answers 401');
+  const before = listNodes(site);
+  const [first = ''] = before;
+  gateway.failure = 401;
+  await site.run(`kubectl delete machine -n fleet ${first} --wait=false`);
+  await expectBlockedDrain(site, before, /401/);
+  await until(async () =>
+    assert.match(await site.run('kubectl get clusterdeployment -n fleet edge-1 -o yaml'), /reason: Guard/),
+  );
+  gateway.failure = undefined;
+  await waitForReplacement(site, first);
+}
+
 async function editWithExpiredToken(site: Site, gateway: Gateway): Promise<void> {
-  site.record('4. an edit while the store answers 401');
+  site.record('4c. an edit while the store answers 401');
   const before = listNodes(site);
   gateway.failure = 401;
   await addRule(site, 'second');
-  const status = await until(async () => {
-    const text = await site.readStatus();
-    assert.match(text, /kubectl label machine .* auditpolicy.dev\/log=disposable/);
-    return text;
-  });
-  await sleep(60_000);
-  const report = await readVerify(site);
-  site.record(status + (await site.readStatus()) + report);
-  assert.match(report, /401/);
-  assert.deepEqual(listNodes(site).slice(0, 3), before);
+  await expectBlockedDrain(site, before, /401/);
   gateway.failure = undefined;
   await waitForUpdate(site, before);
 }
@@ -139,6 +205,7 @@ async function updateImage(site: Site): Promise<void> {
   const [before, guards] = [listNodes(site), await listRunningGuards(site)];
   assert.equal(guards.length, 3);
   await site.run(`kubectl audit-policy enrol audit -A --image ${IMAGE}-missing`);
+  await site.run('kubectl apply -k audit/shippers');
   await addRule(site, 'third');
   await waitForReason(site, 'LogNotShipped');
   await sleep(45_000);
@@ -148,6 +215,7 @@ async function updateImage(site: Site): Promise<void> {
   site.record('  the edit is reverted, and the image is corrected');
   await site.run(`kubectl audit-policy enrol audit -A --image ${IMAGE}`);
   await editPolicy(site, formatRule('third'), '');
+  await site.run('kubectl apply -k audit/shippers');
   await until(() => site.run('kubectl audit-policy verify -n fleet edge-1'));
 }
 
@@ -180,11 +248,7 @@ async function repairNode(site: Site, gateway: Gateway): Promise<void> {
     assert.ok((await site.listMachines()).some(({ metadata }) => metadata.deletionTimestamp)),
   );
   await site.run('kubectl delete -n fleet machinehealthcheck edge-1');
-  await until(() => assert.ok(!listNodes(site).includes(sick)), 180);
-  await until(async () => assert.equal((await listRunningGuards(site)).length, 3));
-  await site.run(
-    'kubectl wait -n fleet cluster/edge-1 --for=condition=ControlPlaneMachinesReady --timeout=5m',
-  );
+  await waitForReplacement(site, sick);
 }
 
 async function removeShipping(site: Site, gateway: Gateway): Promise<void> {
@@ -205,7 +269,7 @@ async function removeShipping(site: Site, gateway: Gateway): Promise<void> {
     'kubectl wait -n fleet cluster/edge-1 --for=condition=ControlPlaneMachinesReady --timeout=5m',
   );
 
-  site.record('9. shipping is removed while a guard holds');
+  site.record('9. shipping is removed while a guard blocks a drain');
   await site.run(`kubectl delete machine -n fleet ${second} --wait=false`);
   await until(async () => assert.match(await site.readStatus(), /kubectl label machine/));
   site.record(await site.follow('docs/shipping.md', 'unship'));

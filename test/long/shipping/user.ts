@@ -4,7 +4,6 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { asString, dig } from '../../support/json.ts';
-import { readShellBlock } from '../../support/shown-commands.ts';
 import { MAX_ROLLOUT_SECONDS, type Site } from '../machines/site.ts';
 import { until } from '../node/processes.ts';
 import { OPERATOR_REPOSITORY } from '../node/workspace.ts';
@@ -15,9 +14,10 @@ const VERSION = asString(dig(JSON.parse(readFileSync('package.json', 'utf8')), '
 export const IMAGE = `${OPERATOR_REPOSITORY}:${VERSION}`;
 export const WORKLOAD = 'kubectl --kubeconfig edge-1.kubeconfig';
 
-export async function createToken(site: Site): Promise<void> {
+/** Runs the command for the login that `enrol` has printed. */
+export async function createToken(site: Site, printed: string): Promise<void> {
   writeFileSync(join(site.dir, 'token'), TOKEN);
-  await site.run(readShellBlock('docs/shipping.md', 'Log in to the store'));
+  site.record(await site.run(/kubectl audit-policy store-login .*/.exec(printed)?.[0] ?? 'false'));
 }
 
 export function waitForReason(site: Site, reason: string): Promise<void> {

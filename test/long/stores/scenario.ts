@@ -26,6 +26,7 @@ import {
   type Place,
 } from './node.ts';
 import { readMetric, type Store } from './programs.ts';
+import { assertSilenceAlert } from './rulers.ts';
 
 const OUTAGE_SECONDS = 40;
 const PATHS = { VictoriaLogs: '/insert/opentelemetry', Loki: '/otlp' };
@@ -165,6 +166,7 @@ export class Scenario {
       const events = await store.export(exportAll);
       await assertPluginReads(store, events);
       await assertFigures(store, events, 'silent');
+      await assertSilenceAlert(store, 'silent');
       await assertSample(store, events);
       const repeated = events.length - new Set(events.map(({ line }) => line)).size;
       console.log(`${store.name} has ${events.length} events, of which ${repeated} are duplicates`);

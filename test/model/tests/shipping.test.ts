@@ -1,5 +1,6 @@
 import { SHIPPING } from '../../../src/api/shipping.ts';
 import { CONFIG_MAPS, RESOURCE_SETS } from '../../../src/api/kinds.ts';
+import { Alerts } from '../alerts.ts';
 import { mergePatch } from '../memory-api.ts';
 import { toPath } from '../model.ts';
 import { Scenario } from '../scenario.ts';
@@ -9,9 +10,9 @@ const GATED = [
   ['injection', { injection: 'no HelmRelease' }],
   ['a ClusterClass', { hasClass: true }],
 ] as const;
-const UNGATED = [
-  ['a HelmRelease', {}],
-  ['KCM', { hasKcm: true }],
+const OPTED_IN = [
+  ['the dependsOn entry', { hasDependency: true }],
+  ["KCM's annotation", { hasKcm: true }],
 ] as const;
 
 const play: typeof Scenario.play = (fleet, events) => Scenario.play(fleet, events, { isLogWaived: false });
@@ -129,8 +130,42 @@ test('an edit waits if the kind of control plane cannot be read', () =>
     await expectWait(s, 'edge');
   }));
 
-test.each(UNGATED)('with %s, only an opted-in cluster waits, and status warns about the other', (_, traits) =>
-  play({ plain: { traits }, opted: { traits } }, async (s) => {
+describe.each(OPTED_IN)('with %s', (_, traits) => {
+  test.each(['kubeadm', 'hosted'] as const)(
+    'an edit of a %s cluster waits, until the chart value waives the log',
+    (kind) =>
+      play({ edge: { traits: { ...traits, kind } } }, async (s) => {
+        s.edit('B');
+        await expectWait(s, 'edge');
+        expect(s.model.problems).toEqual([]);
+        await s.model.kill();
+        s.model.areLogsWaived = true;
+        expect(await printLogWarnings(s.model)).toBe('');
+        s.model.start();
+        await s.passUntil(() => s.hasArrived('edge'));
+      }),
+  );
+
+  test('an edit starts once the cluster has shipped', () =>
+    play({ edge: { traits } }, async (s) => {
+      s.edit('B');
+      await expectWait(s, 'edge');
+      s.model.shipping.setUp(s.cluster('edge'));
+      await s.passUntil(() => s.hasArrived('edge'));
+    }));
+});
+
+test('a cluster without any setting has a problem in the metrics, until its log is waived', () =>
+  play({ edge: {} }, async (s) => {
+    expect(s.model.problems).toEqual([{ problem: 'log-not-kept', namespace: 'ns', name: 'edge' }]);
+    s.model.areLogsWaived = true;
+    s.edit('B');
+    await s.pass(1);
+    expect([s.written('edge'), s.model.problems, await printLogWarnings(s.model)]).toEqual(['B', [], '']);
+  }));
+
+test('with a bare HelmRelease, only an opted-in cluster waits, and status warns about the other', () =>
+  play({ plain: {}, opted: {} }, async (s) => {
     s.model.shipping.label(s.cluster('opted'));
     s.edit('B');
     await s.pass(1);
@@ -139,8 +174,7 @@ test.each(UNGATED)('with %s, only an opted-in cluster waits, and status warns ab
     await expectWait(s, 'opted');
     expect(s.hasArrived('plain')).toBe(true);
     expect(await printLogWarnings(s.model)).toBe('');
-  }),
-);
+  }));
 
 test('the proof does not count for a log in a folder that the shipper does not read', () =>
   play({ edge: { traits: { injection: 'no HelmRelease' } } }, async (s) => {
@@ -346,4 +380,35 @@ describe('a guard that holds a node', () => {
       { deletion: { nodeDrainTimeoutSeconds: 600 } },
     ),
   );
+});
+
+describe.each([...GATED, ...OPTED_IN])('with %s, a guard that blocks a Kubernetes upgrade', (_, traits) => {
+  test('alerts after 15 minutes, and again when it reaches its limit, until a user acknowledges that', () =>
+    play({ edge: { traits } }, async (s) => {
+      const [edge, alerts] = [s.cluster('edge'), new Alerts(s.model)];
+      const listAlertsAfter = async (minutes: number) => {
+        for (let minute = 1; minute < minutes; minute++) await s.pass(1).then(() => alerts.evaluate());
+        await s.pass(1);
+        return alerts.evaluate();
+      };
+      s.model.shipping.setUp(edge);
+      edge.cannotDrainUntil = Infinity;
+      s.model.shipping.showGuard(edge, { deletion: { nodeDrainTimeoutSeconds: 3600 } });
+      s.model.changeValues(edge, { kubernetes: 1 });
+      await s.passUntil(() => s.model.problems.length > 0, 30);
+      expect(await listAlertsAfter(14)).toEqual([]);
+      expect(await listAlertsAfter(2)).toEqual(['AuditPolicyGuardBlocksDrain']);
+      expect(await printStatus(s.model)).not.toContain('Nothing to do');
+      await s.pass(45);
+      edge.cannotDrainUntil = 0;
+      await s.pass(60);
+      await s.model.kill();
+      s.model.start();
+      expect(await listAlertsAfter(2)).toEqual(['AuditPolicyGuardExpired']);
+      expect(await printStatus(s.model)).not.toContain('Nothing to do');
+      const path = '/api/v1/namespaces/ns/configmaps/edge-audit-policy';
+      const removal = { metadata: { annotations: { 'auditpolicy.dev/guard-expired': null } } };
+      s.model.api.put(path, mergePatch(s.model.api.objects.get(path), removal));
+      expect(await listAlertsAfter(2)).toEqual([]);
+    }));
 });

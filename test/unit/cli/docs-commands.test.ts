@@ -37,11 +37,11 @@ describe.each(PAGES)('%s', (page) => {
   );
 });
 
-test("the README's first screen has the quick start's six commands, then the demo and the tests", () => {
+test("the README's first screen has the quick start's seven commands, then the demo and the tests", () => {
   const listCommands = (text: string) => parseShownCommands(text).map(({ command }) => command);
   const firstScreen = readFileSync('README.md', 'utf8').split('\n').slice(0, 40).join('\n');
   expect(listCommands(firstScreen)).toEqual([
-    ...listCommands(readFileSync('docs/quick-start/injection.md', 'utf8')).slice(0, 6),
+    ...listCommands(readFileSync('docs/quick-start/injection.md', 'utf8')).slice(0, 7),
     'npm ci && npm run demo',
     'npm ci && npm test',
   ]);

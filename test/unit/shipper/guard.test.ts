@@ -2,12 +2,13 @@
 import { rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { at } from '../../../src/api/json.ts';
 import { GUARD, SHIPPER } from '../../../src/api/shipping.ts';
 import { KubeClient } from '../../../src/framework/kube/client.ts';
 import { KubeError } from '../../../src/framework/kube/errors.ts';
 import type { KubeRequest } from '../../../src/framework/kube/transport.ts';
 import { createLogger } from '../../../src/framework/observability/logger.ts';
-import { holdDrain } from '../../../src/shipper/guard.ts';
+import { blockDrain } from '../../../src/shipper/guard.ts';
 import { Keeper } from '../../../src/shipper/keeper.ts';
 import * as objects from '../../../src/shipper/objects.ts';
 import { Rig } from './rig.ts';
@@ -28,7 +29,7 @@ const buildNode = (name: string, status = READY) => ({
 const buildPod = (name: string, nodeName: string, { metadata = {}, proof = PROOF, status = READY } = {}) => ({
   metadata: {
     name: `${name}-${nodeName}`,
-    labels: { [objects.LABEL_NAME]: name, [objects.LABEL_PROOF]: proof },
+    labels: { [objects.LABEL_NAME]: name, [objects.LABEL_RECEIPT]: proof },
     annotations: { [objects.ANNOTATION_STATE]: objects.DELIVERING },
     ...metadata,
   },
@@ -39,14 +40,16 @@ const buildPod = (name: string, nodeName: string, { metadata = {}, proof = PROOF
 /** @param lists the items of each collection, by the end of its path */
 function connect(lists: Record<string, readonly object[]>, error?: KubeError) {
   const writes: string[] = [];
-  const request = ({ method, path }: KubeRequest) => {
+  const notes: Record<string, unknown> = {};
+  const request = ({ body: sent, method, path }: KubeRequest) => {
     if (method !== 'GET') writes.push(`${method} ${path}`);
+    if (path.endsWith('/holds')) Object.assign(notes, at(sent, 'data'));
     const [, items = []] = Object.entries(lists).find(([end]) => path.endsWith(end)) ?? [];
-    const body = { metadata: { resourceVersion: '1' }, items };
+    const body = { metadata: { resourceVersion: '1' }, items, data: notes };
     return error ? Promise.reject(error) : Promise.resolve({ status: 200, headers: {}, body });
   };
   const transport = { request, stream: () => Promise.resolve(), close: () => undefined };
-  return { client: new KubeClient({ transport, fieldManager: 'test' }), transport, writes };
+  return { client: new KubeClient({ transport, fieldManager: 'test' }), notes, transport, writes };
 }
 
 describe('at second 200, a guard', () => {
@@ -62,7 +65,7 @@ describe('at second 200, a guard', () => {
       .spyOn(Date, 'now')
       .mockReturnValueOnce(startSeconds * 1000)
       .mockReturnValue(200_000);
-    const hold = holdDrain({ client, folders: [join(rig.root, 'logs')], logger, node: 'node-1', state });
+    const hold = blockDrain({ client, folders: [join(rig.root, 'logs')], logger, node: 'node-1', state });
     const isPending = await Promise.race([hold, setImmediate(true)]);
     setShipped(200);
     await hold;
@@ -110,7 +113,7 @@ describe('at second 200, a guard', () => {
       if (!isShipped) void setImmediate().then(() => setShipped(200));
       return Promise.reject(new KubeError({ code: code ?? 'Network', message: 'rejected' }));
     });
-    await holdDrain({ client, folders: [], logger, node: 'node-1', state });
+    await blockDrain({ client, folders: [], logger, node: 'node-1', state });
     await setImmediate();
     expect([pending, isShipped]).toEqual([[], !letsGo]);
   });
@@ -121,6 +124,14 @@ describe('at second 200, a guard', () => {
     const command = ['kube-apiserver', '--audit-policy-file=/policy', '--audit-log-path=-'];
     const apiServer = { spec: { nodeName: 'node-1', containers: [{ command }] }, status: READY };
     expect(await isHolding(rig, connect({ ...CORDONED, 'kube-system/pods': [apiServer] }).client)).toBe(true);
+  });
+
+  test('lets go of a node without a log if the API server does not answer', async () => {
+    using rig = new Rig();
+    rmSync(join(rig.root, 'logs'), { recursive: true });
+    const { client } = connect({}, new KubeError({ code: 'Network', message: 'no egress' }));
+    const block = blockDrain({ client, folders: [], logger, node: 'node-1', state: rig.state.folder });
+    expect(await Promise.race([block, setImmediate('blocks')])).toBeUndefined();
   });
 
   test('holds if its Node is not listed', async () => {
@@ -151,7 +162,7 @@ describe('the keeper of two nodes', () => {
       findProblem: () => undefined,
       logger,
       node: 'a',
-      proof: PROOF,
+      receipt: PROOF,
       signal,
     }).reconcile();
     return writes;
@@ -176,5 +187,63 @@ describe('the keeper of two nodes', () => {
       'kube-system/pods': [buildPod('kube-apiserver', node, { status: UNREADY })],
     });
     expect(writes.filter((write) => write.startsWith('DELETE'))).toEqual(deletions);
+  });
+});
+
+describe('a node that stays', () => {
+  const node = { metadata: { name: 'b' }, status: READY };
+  const [shipper, guard] = [buildPod(SHIPPER, 'b'), buildPod(GUARD, 'b')];
+  const toWaiting = (pod: object) => ({
+    ...pod,
+    status: { containerStatuses: [{ state: { waiting: {} } }] },
+  });
+  const buildApiServer = (...command: string[]) => ({ spec: { nodeName: 'b', containers: [{ command }] } });
+  const audited = [buildApiServer('--audit-policy-file=/policy', '--audit-log-path=-')];
+
+  test.each([
+    ['runs both Pods', node, audited, [shipper, guard], false],
+    ['has an unready shipper', node, audited, [buildPod(SHIPPER, 'b', { status: UNREADY }), guard], false],
+    ["cannot pull the shipper's image", node, audited, [toWaiting(shipper), guard], true],
+    ['has no guard', node, audited, [shipper], true],
+    [
+      'has only a terminating guard',
+      node,
+      audited,
+      [shipper, buildPod(GUARD, 'b', { metadata: TERMINATING })],
+      true,
+    ],
+    ['has no Pods, like a k0s node', node, [], [], true],
+    ['has no Pods, and no log', node, [buildApiServer()], [], false],
+    ['has no Pods, and is cordoned', buildNode('b'), audited, [], false],
+  ])('blocks other drains, or does not, if it %s', (_, peer, apiServers, pods, isUnprotected) =>
+    expect(objects.listUnprotectedNodes([peer], apiServers, pods)).toEqual(isUnprotected ? ['b'] : []),
+  );
+
+  test.each([
+    ['is ready', node, audited, { b: 'no shipper' }],
+    ['is being drained', buildNode('b'), audited, { b: 'no shipper' }],
+    ['shuts down after its drain', buildNode('b', UNREADY), audited, {}],
+    ['has no log', node, [buildApiServer()], {}],
+  ])('without a shipper gets a note until it has one, if it %s', async (_, peer, apiServers, noted) => {
+    const pods: object[] = [toWaiting(shipper)];
+    const { client, notes } = connect({
+      '/nodes': [peer],
+      'audit-log-shipping/pods': pods,
+      'kube-system/pods': apiServers,
+    });
+    const { signal } = new AbortController();
+    const keeper = new Keeper({
+      client,
+      findProblem: () => undefined,
+      logger,
+      node: 'a',
+      receipt: PROOF,
+      signal,
+    });
+    await keeper.reconcile();
+    expect(notes).toEqual(noted);
+    pods[0] = shipper;
+    await keeper.reconcile();
+    expect(notes.b ?? null).toBeNull();
   });
 });

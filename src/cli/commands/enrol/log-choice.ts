@@ -4,7 +4,7 @@ import { joinSentences } from '../../../text/format.ts';
 import { UsageError } from '../../io.ts';
 import type { Folder } from './folder.ts';
 import { formatEdited, hasPolicy, hasShipping, POLICY_PATH, type Enrolled } from './layout.ts';
-import { checkStore, type ShippingOptions, type ShippingPlan } from './shipping/set-up.ts';
+import { checkStore, type ShippingOptions, type ShippingPlan } from './shipping/plan.ts';
 
 export interface LogOptions extends ShippingOptions {
   first?: string[];

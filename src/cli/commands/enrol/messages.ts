@@ -6,8 +6,8 @@ import { listNames } from '../../fleet/names.ts';
 import type { Paragraph } from '../../output/paragraphs.ts';
 import type { SurveyedCluster, Survey } from './survey.ts';
 import type { Folder } from './folder.ts';
-import { hasPolicy, KUSTOMIZATION, type Enrolled } from './layout.ts';
-import type { ShippingPlan } from './shipping/set-up.ts';
+import { hasPolicy, KUSTOMIZATION, SHIPPERS_FOLDER, type Enrolled } from './layout.ts';
+import type { ShippingPlan } from './shipping/plan.ts';
 
 /** Gives each reason once, with the commands that label exactly those control planes. */
 export function describeLeftOut(left: readonly SurveyedCluster[], survey: Survey): Paragraph[] {
@@ -50,7 +50,8 @@ export function describeNotes(added: readonly SurveyedCluster[], { policy }: Enr
 }
 
 export function describeMissingNamespace(folder: Folder, name: string): string {
-  return `Namespace "${name}" does not exist or is being deleted. Flux applies nothing from a folder with a missing namespace. If it is retired, remove namespaces/${name} from ${folder.locate(KUSTOMIZATION)}, and delete that subfolder. Otherwise create the namespace.`;
+  const hasShippers = folder.listStored(SHIPPERS_FOLDER).includes(name);
+  return `Namespace "${name}" does not exist or is being deleted. Flux applies nothing from a folder with a missing namespace. If it is retired, remove namespaces/${name} from ${folder.locate(KUSTOMIZATION)}, and delete that subfolder.${hasShippers ? ` Do the same in ${folder.locate(SHIPPERS_FOLDER)}.` : ''} Otherwise create the namespace.`;
 }
 
 export function describeSkipped(skipped: readonly SurveyedCluster[]): string[] {
@@ -64,19 +65,18 @@ export function summarize(
   folder: Folder,
   added: number,
   left: number,
-  { namespaces, steps }: ShippingPlan,
+  { namespaces }: ShippingPlan,
 ): Paragraph[] {
   const path = folder.locate('.');
   const summary = joinSentences(
     `Added ${count(added, 'cluster')} to ${path}${left > 0 ? `, and left out ${left}` : ''}.`,
     namespaces.length > 0 ? `Set up shipping in ${count(namespaces.length, 'namespace')}.` : undefined,
   );
-  if (!folder.hasChanges) return [summary, ...steps];
+  if (!folder.hasChanges) return [summary];
   // `diff` needs a policy.
-  if (!hasPolicy(folder)) return [`${summary} Commit or apply the folder.`, ...steps];
+  if (!hasPolicy(folder)) return [`${summary} Commit or apply the folder.`];
   return [
     `${summary} Preview the folder before you commit or apply it:`,
     { command: `kubectl audit-policy diff -k ${quoteShellWord(path)}` },
-    ...steps,
   ];
 }

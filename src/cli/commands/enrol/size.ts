@@ -1,7 +1,7 @@
 import { UsageError } from '../../io.ts';
 import { MANIFEST_NAME } from './build.ts';
 import type { Folder } from './folder.ts';
-import { KUSTOMIZATION, SHIPPING_FOLDER } from './layout.ts';
+import { KUSTOMIZATION, SHIPPERS_FOLDER, SHIPPING_FOLDER } from './layout.ts';
 
 const MIB = 1024 * 1024;
 /** Editing a file with its comments needs some hundred times the file's size in memory. */
@@ -11,8 +11,10 @@ const MAX_FOLDER_BYTES = 8 * MIB;
 
 /** Measures the files that `enrol` reads, before any of them is parsed. @throws UsageError */
 export function requireSmallFolder(folder: Folder): void {
-  const namespaces = folder.listFolders('namespaces').map((name) => `namespaces/${name}`);
-  const files = ['base', SHIPPING_FOLDER, ...namespaces]
+  const namespaces = ['namespaces', SHIPPERS_FOLDER].flatMap((parent) =>
+    folder.listFolders(parent).map((name) => `${parent}/${name}`),
+  );
+  const files = ['base', SHIPPING_FOLDER, SHIPPERS_FOLDER, ...namespaces]
     .flatMap((path) => folder.listStored(path).map((name) => `${path}/${name}`))
     .filter((path) => MANIFEST_NAME.test(path));
   let totalBytes = 0;

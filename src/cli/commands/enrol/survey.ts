@@ -23,9 +23,12 @@ import { count, joinSentences } from '../../../text/format.ts';
 import { listSelectedKeys, readFleet } from '../../fleet/read/read-fleet.ts';
 import { resolveNamespace, type ScopeOptions, type Session } from '../../fleet/read/session.ts';
 import { UsageError } from '../../io.ts';
+import { readTaintKeys } from './shipping/taints.ts';
 
 const UNKNOWN_SETTINGS =
   'The plugin cannot read this kind of control plane, so it is unknown whether the policy replaces audit settings of its own.';
+
+type TaintedPlane = ControlPlane & Pick<SurveyedPlane, 'taints'>;
 
 interface MissingPath {
   message: string;
@@ -50,6 +53,8 @@ export interface SurveyedCluster {
 export interface SurveyedPlane {
   cluster: CapiCluster;
   plane: ControlPlane | undefined;
+  /** The keys of its nodes' NoSchedule taints. */
+  taints: readonly string[];
   /** Set if the Cluster has no ClusterDeployment. */
   unenrolledKey: string | undefined;
 }
@@ -131,6 +136,7 @@ export async function surveyClusters(
       .map((cluster) => ({
         cluster,
         plane: findPlane(cluster),
+        taints: findPlane(cluster)?.taints ?? [],
         unenrolledKey: unenrolledKeys.get(cluster.key),
       })),
     cache,
@@ -147,12 +153,12 @@ async function listControlPlanes(
   { client }: Session,
   kind: string,
   namespace: string | undefined,
-): Promise<[string, ControlPlane][]> {
+): Promise<[string, TaintedPlane][]> {
   for (const resource of findControlPlaneKind(kind)?.audit ? getControlPlaneVersions(kind) : [])
     try {
-      return await listAll(client, resource, { namespace }, (raw): [string, ControlPlane] => [
+      return await listAll(client, resource, { namespace }, (raw): [string, TaintedPlane] => [
         `${kind}/${readObjectMeta(raw).key}`,
-        readControlPlane(raw),
+        { ...readControlPlane(raw), taints: readTaintKeys(raw) },
       ]);
     } catch (error) {
       if (!isKubeError(error, 'NotFound') && !isKubeError(error, 'Forbidden')) throw error;

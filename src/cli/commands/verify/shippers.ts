@@ -1,11 +1,12 @@
 import type { KubeClient } from '../../../framework/kube/client.ts';
-import { HOLDS, SHIPPING } from '../../../api/shipping.ts';
-import { findHolds, listNodes, listOwnPods } from '../../../shipper/cluster.ts';
-import { findNodeProblem, getName, listUnshippedNodes } from '../../../shipper/objects.ts';
+import { NODE_NOTES, SHIPPING } from '../../../api/shipping.ts';
+import { listNodes, listOwnPods } from '../../../shipper/cluster.ts';
+import { listLostNodes, NO_SHIPPER, readNotes } from '../../../shipper/notes.ts';
+import { findNodeProblem, getName } from '../../../shipper/objects.ts';
 
 /** The live state of an opted-in cluster's shippers, as printed by `-o json`. */
 export interface ShippingReport {
-  result: 'shipping' | 'not shipping' | 'events lost' | 'unknown';
+  result: 'shipping' | 'not shipping' | 'unprotected' | 'events lost' | 'unknown';
   problems: string[];
 }
 
@@ -18,9 +19,9 @@ export async function inspectShippers(client: KubeClient): Promise<ShippingRepor
     const problem = findNodeProblem(node, pods);
     return problem === undefined ? [] : `Node "${node}": ${problem}`;
   });
-  const lost = listUnshippedNodes(await findHolds(client), nodes).map(
-    ([node, since]) =>
-      `Node "${node}" was deleted before the store had its log. Its guard had waited since ${since}. To acknowledge that, delete ConfigMap "${SHIPPING}/${HOLDS}" in this cluster.`,
+  const lost = listLostNodes(await readNotes(client), nodes).map(
+    ([node, note]) =>
+      `Node "${node}" was deleted before the store had its log. ${note === NO_SHIPPER ? 'It had no running shipper' : `Its guard had waited since ${note}`}. To acknowledge that, delete ConfigMap "${SHIPPING}/${NODE_NOTES}" in this cluster.`,
   );
   const result = problems.length > 0 ? 'not shipping' : lost.length > 0 ? 'events lost' : 'shipping';
   return { result, problems: [...problems, ...lost] };

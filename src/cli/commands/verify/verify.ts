@@ -22,7 +22,7 @@ import { suggestOtherNamespaces, listMissingNames, selectClusters } from '../../
 import { EXIT, UsageError, type Finish, type Io } from '../../io.ts';
 import { printableLine } from '../../output/terminal.ts';
 import type { ClusterAccess } from '../../fleet/read/workload-cluster.ts';
-import { verifyEnforcement, type Verification } from './prove.ts';
+import { verifyEnforcement, type Verification } from './enforcement.ts';
 import { countLabels, formatCounts } from '../../output/counts.ts';
 
 interface Options extends ScopeOptions {
@@ -34,7 +34,7 @@ interface Options extends ScopeOptions {
 const help = (name: string) => `
 Examples:
   $ ${name} verify -n fleet edge-1
-  $ ${name} verify --all -A -o json > proof.json
+  $ ${name} verify --all -A -o json > verified.json
   $ ${name} verify -n fleet edge-1 --child-kubeconfig edge-1.yaml
 
 Checks which audit policy each API server of a cluster is running. A policy is

@@ -61,10 +61,10 @@ export async function forecastClusters(
       });
     warnings.push(...stalls, ...warnAboutOrder(unguarded, forecast));
   }
-  return { clusters, settings, warnings, blindSpots: warnAboutHiddenProof(assumedToShip) };
+  return { clusters, settings, warnings, blindSpots: warnAboutHiddenReceipt(assumedToShip) };
 }
 
-/** The operator can usually read a proof of shipping that the user cannot, so the update must not be ruled out. */
+/** The operator can usually read a receipt of shipping that the user cannot, so the update must not be ruled out. */
 function assumeShipped<T extends Observed>(observed: T): T {
   const { controlPlaneStatus: status } = observed;
   return status?.shipping === 'forbidden'
@@ -72,7 +72,7 @@ function assumeShipped<T extends Observed>(observed: T): T {
     : observed;
 }
 
-function warnAboutHiddenProof(clusters: readonly EditImpact[]): string[] {
+function warnAboutHiddenReceipt(clusters: readonly EditImpact[]): string[] {
   if (clusters.length === 0) return [];
   return [
     `The forecast is incomplete, because it cannot tell whether ${listNames(clusters, true)} would wait for shipping. Use an account that may get ClusterResourceSets and ClusterResourceSetBindings.`,

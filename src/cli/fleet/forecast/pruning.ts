@@ -7,7 +7,8 @@ import { listNames } from '../names.ts';
 import type { Manifests } from '../../input/manifests.ts';
 
 const PRUNING_MANAGER = /^(?:kustomize-controller$|argocd-)/;
-const FLUX_PRUNE = 'kustomize.toolkit.fluxcd.io/prune';
+export const ARGO_SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
+export const FLUX_PRUNE = 'kustomize.toolkit.fluxcd.io/prune';
 
 /**
  * Returns the Flux Kustomization or Argo CD application that has applied all of the folder's deployed policies, or its ClusterDeployments
@@ -34,10 +35,15 @@ export function isPrunedBy(pruner: string | undefined, raw: unknown): boolean {
   return pruner !== undefined && findApplier(raw) === pruner && !isPruningDisabled(raw);
 }
 
+/** Reports whether Flux or Argo CD may delete a deployed object that leaves their build. */
+export function isPrunable(raw: unknown): boolean {
+  return canBePruned(raw) && !isPruningDisabled(raw);
+}
+
 function isPruningDisabled(raw: unknown): boolean {
   return (
     (getAnnotation(raw, FLUX_PRUNE) ?? getLabel(raw, FLUX_PRUNE)) === 'disabled' ||
-    getAnnotation(raw, 'argocd.argoproj.io/sync-options')?.includes('Prune=false') === true
+    getAnnotation(raw, ARGO_SYNC_OPTIONS)?.includes('Prune=false') === true
   );
 }
 

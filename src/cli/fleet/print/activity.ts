@@ -42,7 +42,7 @@ const BY_STATE = new Map<string, Activity>([
 
 /** A guard, a missing target, or what delays the wave ahead. A running update is not reported. */
 const OTHER_DETAILS: Record<Exclude<ReportedWait['for'], Wait>, string | null> = {
-  guard: 'a guard holds a node',
+  guard: 'a guard blocks a drain',
   noTarget: 'cannot deliver',
   waveUpdate: null,
   waveSoak: 'the soak time',

@@ -108,7 +108,7 @@ export async function findReadableOperators(session: Session): Promise<OperatorD
   return Promise.all(operators.map((operator) => withMinimums(session.client, operator)));
 }
 
-async function findReadableDeployments(session: Session): Promise<OperatorDeployment[]> {
+export async function findReadableDeployments(session: Session): Promise<OperatorDeployment[]> {
   const labelled = await findLabelledOperators(session);
   if (labelled.length > 0) return labelled;
   try {

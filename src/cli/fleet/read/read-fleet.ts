@@ -20,12 +20,15 @@ import {
 import { readCapiCluster } from '../../../operator/plan/objects/capi-cluster.ts';
 import type { PolicyConfigMap } from '../../../operator/plan/objects/config-map.ts';
 import { readObjectMeta } from '../../../operator/plan/objects/object-meta.ts';
-import { describeHealthProblem } from '../../../operator/plan/facts/control-plane.ts';
 import { findDeployedRef } from '../../../operator/plan/facts/deployed-state.ts';
+import { deriveFacts } from '../../../operator/plan/facts/facts.ts';
+import { wouldDeleteLog } from '../../../operator/plan/facts/shipping.ts';
 import { estimateElapsed } from '../../../operator/plan/progress/elapsed.ts';
 import type { Observed, OptionalInput } from '../../../operator/plan/types.ts';
 import { UsageError } from '../../io.ts';
 import { withRecordedInjection } from './hidden-injection.ts';
+import { findServingOperator } from './operator-settings.ts';
+import { findReadableDeployments } from './operator.ts';
 import type { Session } from './session.ts';
 import { readPolicySources } from './policy-sources.ts';
 
@@ -99,12 +102,20 @@ class Fleet {
   /**
    * Reads everything needed to evaluate the given clusters, preserving their order. Keys without a ClusterDeployment are skipped.
    * Simultaneous calls share their requests.
-   * @param withNodes also reads the nodes of clusters whose rollout is already verified, and the proof of shipping
+   * @param withNodes also reads the nodes of clusters whose rollout is already verified, and the receipt of shipping
    * @throws KubeError
    */
   async observe(keys: readonly string[], { withNodes = false } = {}): Promise<ObservedCluster[]> {
     const observations = await Promise.all(keys.map((key) => this.#observeCluster(key, withNodes)));
-    return observations.filter((observation) => observation !== undefined);
+    const found = observations.filter((observation) => observation !== undefined);
+    if (!this.cache.areLogsWaived && !found.some((each) => wouldDeleteLog(deriveFacts(each)))) return found;
+    const areLogsWaived = (this.cache.areLogsWaived ??= await this.#readLogWaiver());
+    return found.map((each) => ({ ...each, areLogsWaived: areLogsWaived(each.deployment.namespace) }));
+  }
+
+  async #readLogWaiver(): Promise<(namespace: string) => boolean> {
+    const operators = await findReadableDeployments(this.session);
+    return (namespace) => findServingOperator(operators, namespace)?.areLogsWaived === true;
   }
 
   /** Refreshes the Cluster API Cluster and the ConfigMap of one cluster, for commands that poll. */
@@ -136,7 +147,7 @@ class Fleet {
     if (cached === undefined) return undefined;
     const read = await this.#controlPlanes.withCurrentStatus(
       await this.#addConfigMap(cached),
-      withNodes || mayHaveHold(cached),
+      withNodes,
       NEVER_ABORTED,
     );
     // The user may have fewer permissions than the operator, so treat a missing permission as an unknown node status, not a problem.
@@ -240,11 +251,6 @@ async function readInto<T extends StoreItem>(
     fleet.unreadable.push(kind.plural);
     return true;
   }
-}
-
-/** A guard also holds a node during an upgrade or a scale-down, which the operator does not follow. */
-function mayHaveHold(observed: Observed): boolean {
-  return observed.capiCluster?.hasShippingLabel === true && describeHealthProblem(observed) !== undefined;
 }
 
 function needsConfigMap(observed: Observed): boolean {

@@ -2,7 +2,7 @@ import type { Condition } from '../../../api/condition.ts';
 import { formatVersion } from '../../../policy/kubernetes-version.ts';
 import type { UnenrolledCluster } from '../../../operator/controllers/unenrolled.ts';
 import { isObserver, rollsOutThroughKcm } from '../../../operator/plan/facts/deployed-state.ts';
-import { findGuardHold, hasExpiredHold } from '../../../operator/plan/facts/shipping.ts';
+import { findBlockedDrain, hasExpiredGuard } from '../../../operator/plan/facts/shipping.ts';
 import { hasFirstPolicy, isInProgress, type RolloutEntry } from '../../../operator/plan/objects/changes.ts';
 import type { DeliveryTarget } from '../../../operator/plan/objects/target.ts';
 import { INVALID_CANARY_WAVE } from '../../../operator/plan/objects/audit-policy.ts';
@@ -11,7 +11,10 @@ import { readTestedIn } from '../../../operator/plan/facts/tested-in.ts';
 import { assessCluster, type Assessment } from '../../../operator/plan/progress/assess.ts';
 import type { Observed, PlanSettings } from '../../../operator/plan/types.ts';
 import { mayBeNetworkOutage } from '../../../operator/plan/reports/cluster/way-back.ts';
-import { describeExpiredHold, describeGuardHold } from '../../../operator/plan/reports/cluster/shipping.ts';
+import {
+  describeExpiredGuard,
+  describeBlockedDrain,
+} from '../../../operator/plan/reports/cluster/shipping.ts';
 import { findLogLoss } from './log-loss.ts';
 import { withHalts } from './halts.ts';
 import { findUpdateOutlook, findWindowWait, isCanary } from './outlook.ts';
@@ -73,11 +76,11 @@ function describeLog(cluster: Assessment): Pick<ClusterState, 'expiredGuard' | '
   const isPending =
     cluster.deployment.auditPolicy === undefined || (desired !== undefined && !areValuesCurrent);
   const logLoss = isEditing || (isPending && cluster.deployed) ? findLogLoss(cluster) : undefined;
-  const [hold, message = ''] = [findGuardHold(cluster), describeGuardHold(cluster)];
+  const [drain, message = ''] = [findBlockedDrain(cluster), describeBlockedDrain(cluster)];
   return {
     ...(logLoss && { logLoss }),
-    ...(hold && { guard: { machine: hold.machine, pod: hold.pod, message } }),
-    ...(hasExpiredHold(cluster) && { expiredGuard: describeExpiredHold(cluster) }),
+    ...(drain && { guard: { machine: drain.machine, pod: drain.pod, message } }),
+    ...(hasExpiredGuard(cluster) && { expiredGuard: describeExpiredGuard(cluster) }),
   };
 }
 

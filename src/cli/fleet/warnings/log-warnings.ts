@@ -1,7 +1,8 @@
-import { ANNOTATION_LOG } from '../../../api/names.ts';
+import { ANNOTATION_LOG, LABEL_SHIPPING } from '../../../api/names.ts';
 import { deriveFacts, type ClusterFacts } from '../../../operator/plan/facts/facts.ts';
 import { reliesOnShipping } from '../../../operator/plan/facts/shipping.ts';
-import { describeMissingProof, ENROL_STORE } from '../../../operator/plan/reports/cluster/shipping.ts';
+import { explainUnshippedLog, ENROL_STORE } from '../../../operator/plan/reports/cluster/shipping.ts';
+import { quoteShellWord } from '../../../text/escape.ts';
 import type { Paragraph } from '../../output/paragraphs.ts';
 import { listNames } from '../names.ts';
 import type { NamespacedName } from '../read/follow.ts';
@@ -20,7 +21,27 @@ export function warnAboutLogLoss(
     : [`${loss} Otherwise see "kubectl audit-policy docs shipping".`];
 }
 
-/** Reads the selected clusters together with their proof of shipping. */
+/** Returns the arguments with which one command for each namespace names these clusters. */
+export function listByNamespace(clusters: readonly NamespacedName[]): { namespace: string; words: string }[] {
+  return [...Map.groupBy(clusters, ({ namespace }) => namespace)].map(([namespace, own]) => ({
+    namespace,
+    words: ['-n', namespace, ...own.map(({ name }) => name)].map(quoteShellWord).join(' '),
+  }));
+}
+
+/** Where the namespace has the set, Cluster API may have installed the guards already, and removing the label would leave them. */
+export function formatUnlabelCommands(
+  clusters: readonly NamespacedName[],
+  hasSet: (namespace: string) => boolean,
+): string[] {
+  return listByNamespace(clusters).map(({ namespace, words }) =>
+    hasSet(namespace)
+      ? `kubectl audit-policy unship ${words}`
+      : `kubectl label clusters.cluster.x-k8s.io ${words} ${LABEL_SHIPPING}-`,
+  );
+}
+
+/** Reads the selected clusters together with their receipts. */
 export async function readShipping(
   fleet: Fleet,
   isSelected: (facts: ClusterFacts) => boolean,
@@ -46,11 +67,10 @@ export async function warnAboutUnshippedLogs(
     const state = controlPlaneStatus?.shipping ?? 'forbidden';
     return state === 'shipped' ? object?.nodeLog === undefined : state !== 'forbidden';
   });
-  // The advice for a missing proof names its cluster, so one example stands for all.
-  const advised = unshipped.map((facts) => ({ ...facts.deployment, advice: describeMissingProof(facts) }));
+  // The advice for a missing receipt names its cluster, so one example stands for all.
+  const advised = unshipped.map((facts) => ({ ...facts.deployment, advice: explainUnshippedLog(facts) }));
   const groups = Map.groupBy(advised, ({ advice }) => advice.split('"')[0]);
   return [...groups.values()].map(
-    (group) =>
-      `${listNames(group, true)}: the store is not known to have the audit log. ${group[0]?.advice ?? ''}`,
+    (group) => `${listNames(group, true)}: the audit log is not known to be safe. ${group[0]?.advice ?? ''}`,
   );
 }

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { at, getList, getNumber, getShortString, getString, isObject } from '../../../api/json.ts';
 import { ANNOTATION_LOG } from '../../../api/names.ts';
-import { MAX_HOLD_SECONDS, NODE_ROOT, SHIPPING, SHIPPING_PROOF } from '../../../api/shipping.ts';
+import { MAX_BLOCK_SECONDS, NODE_ROOT, SHIPPING, RECEIPT } from '../../../api/shipping.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
 import { getAnnotation } from './object-meta.ts';
 
@@ -15,19 +15,21 @@ export function readLogWaiver(raw: unknown): { isLogWaived?: true } {
 /**
  * What the management cluster knows about the shipping of an opted-in cluster.
  * - `shipped`: every control-plane node has delivered an event once, with the current address, image and folders
- * - `unproven`: the set applies to the cluster, but that has not happened yet
- * - `edited`: those settings were edited without `enrol`, so the proof is about other settings
+ * - `pending`: the set applies to the cluster, but that has not happened yet
+ * - `edited`: those settings were edited without `enrol`, so the receipt is about other settings
  * - `moved`: the control plane logs to a file that the shipper does not read
+ * - `oldK0smotron`: the provider stops a node before its guard has let it go
  * - `noSet`: the namespace has no ClusterResourceSet for shipping
  * - `forbidden`: the set or its binding cannot be read
  */
-export type ShippingState = 'shipped' | 'unproven' | 'edited' | 'moved' | 'noSet' | 'forbidden';
+export type ShippingState =
+  'shipped' | 'pending' | 'edited' | 'moved' | 'oldK0smotron' | 'noSet' | 'forbidden';
 
 const SETTING = /\bimage: +["']?[^\s"']+|--(?:store|folder|file)=[^\s"']+/g;
 
-/** Returns the name of the Namespace that proves a delivery with the address, image and folders of these workloads. */
-export function nameProof(workloads: string): string {
-  return `${SHIPPING_PROOF}-${sha256Hex([...new Set(listSettings(workloads))].sort().join()).slice(0, 8)}`;
+/** Returns the name of the Namespace that confirms a delivery with the address, image and folders of these workloads. */
+export function nameReceipt(workloads: string): string {
+  return `${RECEIPT}-${sha256Hex([...new Set(listSettings(workloads))].sort().join()).slice(0, 8)}`;
 }
 
 function listSettings(workloads: string): string[] {
@@ -42,11 +44,11 @@ export function readsLog(args: readonly string[], log: string): boolean {
   return [`--file=${NODE_ROOT}${log}`, ...folders].some((arg) => args.includes(arg));
 }
 
-/** Returns the digest of the proof's ConfigMap that Cluster API has applied to a cluster, if any. */
-export function findAppliedProof(binding: unknown): string | undefined {
+/** Returns the digest of the receipt's ConfigMap that Cluster API has applied to a cluster, if any. */
+export function findAppliedReceipt(binding: unknown): string | undefined {
   const own = getList(binding, 'spec', 'bindings').find(isShippingEntry);
-  const proof = getList(own, 'resources').find((each) => at(each, 'name') === SHIPPING_PROOF);
-  return at(proof, 'applied') === true ? getString(proof, 'hash') : undefined;
+  const receipt = getList(own, 'resources').find((each) => at(each, 'name') === RECEIPT);
+  return at(receipt, 'applied') === true ? getString(receipt, 'hash') : undefined;
 }
 
 export function isShippingEntry(entry: unknown): boolean {
@@ -54,14 +56,19 @@ export function isShippingEntry(entry: unknown): boolean {
 }
 
 /** One commit can change both the address and the policy, so the digest must show that Cluster API has seen the current ConfigMap. */
-export function evaluateProof(applied: string, workloads: unknown, proof: unknown, log = '-'): ShippingState {
+export function evaluateReceipt(
+  applied: string,
+  workloads: unknown,
+  receipt: unknown,
+  log = '-',
+): ShippingState {
   if (log !== '-' && !readsLog(listSettings(joinData(workloads)), log)) return 'moved';
-  if (applied !== `sha256:${sha256Hex(joinData(proof))}`) return 'unproven';
-  return isProofCurrent(workloads, proof) ? 'shipped' : 'edited';
+  if (applied !== `sha256:${sha256Hex(joinData(receipt))}`) return 'pending';
+  return isReceiptCurrent(workloads, receipt) ? 'shipped' : 'edited';
 }
 
-export function isProofCurrent(workloads: unknown, proof: unknown): boolean {
-  return joinData(proof).includes(nameProof(joinData(workloads)));
+export function isReceiptCurrent(workloads: unknown, receipt: unknown): boolean {
+  return joinData(receipt).includes(nameReceipt(joinData(workloads)));
 }
 
 /** https://github.com/kubernetes-sigs/cluster-api/blob/v1.14.2/core/reconcilers/clusterresourceset/clusterresourceset_helpers.go#L166 */
@@ -74,7 +81,7 @@ function joinData(configMap: unknown): string {
 }
 
 /** A guard that keeps Cluster API from deleting a Machine. The times are in epoch milliseconds. */
-export interface GuardHold {
+export interface BlockedDrain {
   machine: string;
   pod: string;
   sinceMs: number;
@@ -88,12 +95,12 @@ export interface GuardHold {
 const GUARD_POD = /\baudit-log-shipping\/(audit-log-guard-[a-z0-9-]{1,40})\b.{0,500}deletionTimestamp set/;
 
 /** @param deleting the Machine's condition `Deleting` */
-export function readGuardHold(machine: unknown, deleting: unknown): GuardHold | undefined {
+export function readBlockedDrain(machine: unknown, deleting: unknown): BlockedDrain | undefined {
   const [, pod] = GUARD_POD.exec(getString(deleting, 'message')?.slice(0, 2000) ?? '') ?? [];
   const sinceMs = Date.parse(getString(machine, 'status', 'deletion', 'nodeDrainStartTime') ?? '');
   if (pod === undefined || Number.isNaN(sinceMs)) return undefined;
   const timeout = getNumber(machine, 'spec', 'deletion', 'nodeDrainTimeoutSeconds') ?? 0;
-  const seconds = timeout > 0 ? Math.min(timeout, MAX_HOLD_SECONDS) : MAX_HOLD_SECONDS;
+  const seconds = timeout > 0 ? Math.min(timeout, MAX_BLOCK_SECONDS) : MAX_BLOCK_SECONDS;
   const name = getShortString(machine, 'metadata', 'name') ?? '';
   return { machine: name, pod, sinceMs, expiresMs: sinceMs + seconds * 1000 };
 }

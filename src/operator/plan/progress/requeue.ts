@@ -1,6 +1,7 @@
 import { UNREADABLE_MS } from '../defaults.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
 import { measureUntilCountExpires } from '../facts/replacements.ts';
+import { mayHaveBlockedDrain } from '../facts/shipping.ts';
 import { isFinished, isInProgress, type Phase } from '../objects/changes.ts';
 import type { PlanSettings } from '../types.ts';
 import { isBackendPending } from './loss.ts';
@@ -44,7 +45,8 @@ export function chooseRequeueMs(
 function choosePollFactor(facts: ClusterFacts, { isInconclusive, isVerified, phase }: Result): number {
   const { controlPlane, controlPlaneStatus, controlPlaneWatch } = facts;
   if (!controlPlane.isReadable) return NEVER;
-  if (phase === 'rolling' || isInconclusive || isBackendPending(facts)) return 1;
+  if (phase === 'rolling' || isInconclusive || isBackendPending(facts) || mayHaveBlockedDrain(facts))
+    return 1;
   // The watch opens, and triggers a reconcile, as soon as a supported API version is served.
   if (controlPlaneWatch === 'none' && !controlPlaneStatus?.isVersionUnknown) return IDLE_POLL_FACTOR;
   const hasSucceeded = controlPlane.reportsPolicy ? isVerified : isFinished(phase);

@@ -6,6 +6,8 @@ const NEEDED = { policy: { log: '' } };
 test.each([
   ['injection', { injection: 'no HelmRelease' }],
   ['a ClusterClass', { hasClass: true }],
+  ['the dependsOn entry', { hasDependency: true }],
+  ['KCM', { hasKcm: true }],
 ] as const)('with %s, diff forecasts the wait for shipping, and its end', (_, traits) =>
   withSite({ traits }, [NEEDED], async (site) => {
     const listReasons = async (commit: object) =>
@@ -20,18 +22,14 @@ test.each([
   }),
 );
 
-test.each([
-  ['a HelmRelease', {}],
-  ['KCM', { hasKcm: true }],
-])('with %s, diff says that the update deletes the logs, and how to ship them', (_, traits) =>
-  withSite({ traits }, [NEEDED], async (site) => {
+test('with a bare HelmRelease, diff says that the update deletes the logs, and how to ship them', () =>
+  withSite({ traits: {} }, [NEEDED], async (site) => {
     const diff = await site.diff({ rules: 'edit' });
     expect(diff.clusters.map(({ logLoss, reason }) => [logLoss, reason])).toEqual(
       Array(3).fill(['canShip', null]),
     );
     expect(formatFleetDiff(diff)).toMatch(/^ +kubectl audit-policy enrol .*--store/m);
-  }),
-);
+  }));
 
 test('an account that cannot read the proof gets an incomplete forecast that counts the updates', () =>
   withSite({ traits: { hasClass: true } }, [NEEDED], async (site) => {

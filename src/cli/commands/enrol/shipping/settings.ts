@@ -1,50 +1,49 @@
 import { posix } from 'node:path';
-import { parseAllDocuments, type Document } from 'yaml';
+import { Scalar, type Document } from 'yaml';
 import { getList, getString } from '../../../../api/json.ts';
-import { GUARD, NODE_ROOT, PROOF_NAMES, SHIPPER } from '../../../../api/shipping.ts';
+import { NODE_ROOT, STORE_SECRET } from '../../../../api/shipping.ts';
 import { readsLog } from '../../../../operator/plan/objects/shipping.ts';
 import { sha256Hex } from '../../../../policy/hash.ts';
-import { UsageError } from '../../../io.ts';
-import { formatEdited } from '../layout.ts';
+import {
+  changeOption,
+  CONTAINER,
+  findLoginOrigin,
+  findOption,
+  listArgs,
+  locateLoginName,
+  POD,
+  type Workloads,
+} from './workloads.ts';
 
 export interface ShippingSettings {
   store?: string | undefined;
   image?: string | undefined;
   /** The paths of log files on the nodes. */
   logs: readonly string[];
+  /** The keys of the nodes' NoSchedule taints. */
+  taints: readonly string[];
 }
 
-const POD = ['spec', 'template', 'spec'];
-const CONTAINER = [...POD, 'containers', 0];
-
-/** Changes only the given settings, and keeps the user's other edits. */
-export function applySettings(file: string, text: string, { image, logs, store }: ShippingSettings): string {
-  const documents = parseAllDocuments(text);
-  const workloads = documents.filter(
-    (each) =>
-      [SHIPPER, GUARD].includes(String(each.getIn(['metadata', 'name']))) &&
-      each.hasIn([...CONTAINER, 'args']),
-  );
-  if (workloads.length !== 2 || documents.some(({ errors }) => errors.length > 0))
-    throw new UsageError(
-      `${file} must be valid YAML with the shipper and the guard, so nothing was written. Restore it, or delete its folder.`,
-    );
-  const before = JSON.stringify(workloads);
-  for (const workload of workloads) {
+/** Changes only the given settings. */
+export function applySettings({ guard, shipper }: Workloads, settings: ShippingSettings): void {
+  const { image, logs, store, taints } = settings;
+  const loginOrigin = findLoginOrigin(shipper);
+  if (store !== undefined) changeOption(shipper, '--store', store);
+  const { origin = loginOrigin } = URL.parse(findOption(shipper, '--store') ?? '') ?? {};
+  if (origin !== undefined && origin !== loginOrigin) useOwnLogin(shipper, origin);
+  for (const workload of [shipper, guard]) {
     if (image !== undefined) workload.setIn([...CONTAINER, 'image'], image);
-    const index = listArgs(workload).findIndex((arg) => arg.startsWith('--store='));
-    if (store !== undefined && index >= 0) workload.setIn([...CONTAINER, 'args', index], `--store=${store}`);
     for (const log of logs) addLog(workload, log);
   }
-  return before === JSON.stringify(workloads) ? text : formatEdited(text, ...documents);
+  for (const key of taints) addToleration(guard, key);
 }
 
-export function renameProof(text: string, name: string): string {
-  return text.replaceAll(PROOF_NAMES, name);
-}
-
-function listArgs(workload: Document): string[] {
-  return getList(getList(workload.toJS(), ...POD, 'containers')[0], 'args').map(String);
+/** Each store has its own Secret, so a Pod gets the new address and the new login together, and a revert restores both. */
+function useOwnLogin(shipper: Document, origin: string): void {
+  const path = locateLoginName(shipper);
+  if (path === undefined) return;
+  shipper.setIn(path, `${STORE_SECRET}-${sha256Hex(origin).slice(0, 8)}`);
+  changeOption(shipper, '--login-for', origin);
 }
 
 function addLog(workload: Document, log: string): void {
@@ -53,8 +52,22 @@ function addLog(workload: Document, log: string): void {
   workload.addIn([...CONTAINER, 'args'], `--file=${NODE_ROOT}${log}`);
   const name = `log-${sha256Hex(path).slice(0, 8)}`;
   if (getList(workload.toJS(), ...POD, 'volumes').some((each) => getString(each, 'name') === name)) return;
-  const add = (list: readonly unknown[], item: object) =>
-    workload.addIn(list, workload.createNode(item, { flow: true }));
-  add([...CONTAINER, 'volumeMounts'], { name, mountPath: NODE_ROOT + path, readOnly: true });
-  add([...POD, 'volumes'], { name, hostPath: { path, type: 'DirectoryOrCreate' } });
+  addItem(workload, [...CONTAINER, 'volumeMounts'], { name, mountPath: NODE_ROOT + path, readOnly: true });
+  addItem(workload, [...POD, 'volumes'], { name, hostPath: { path, type: 'DirectoryOrCreate' } });
+}
+
+function addToleration(guard: Document, key: string): void {
+  const covers = (each: unknown) =>
+    getString(each, 'key') === key &&
+    getString(each, 'operator') === 'Exists' &&
+    (getString(each, 'effect') ?? 'NoSchedule') === 'NoSchedule';
+  // Kubernetes reads YAML 1.1, in which a key such as "on" would be a boolean.
+  const quoted = Object.assign(new Scalar(key), { type: Scalar.QUOTE_SINGLE });
+  if (!getList(guard.toJS(), ...POD, 'tolerations').some(covers))
+    addItem(guard, [...POD, 'tolerations'], { key: quoted, operator: 'Exists' });
+}
+
+function addItem(workload: Document, list: readonly unknown[], item: object): void {
+  if (!workload.hasIn(list)) workload.setIn(list, workload.createNode([]));
+  workload.addIn(list, workload.createNode(item, { flow: true }));
 }

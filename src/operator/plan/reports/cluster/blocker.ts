@@ -8,13 +8,13 @@ import { findResumeRisk } from '../../order/change.ts';
 import type { Assessment } from '../../progress/assess.ts';
 import { describeOutage, isLeftoverBroken } from '../../progress/failure-cause.ts';
 import { formatResumeCommand } from './commands.ts';
-import { describeGuardHold } from './shipping.ts';
+import { describeBlockedDrain } from './shipping.ts';
 
 /** This module builds the messages that explain what a rollout is waiting for and how to unblock it. */
 
 /** Describes what is blocking an unfinished rollout. Short waits are omitted, because every new message requires a status update. */
 export function describeBlocker(cluster: Assessment): string | undefined {
-  const known = describeUnappliedValues(cluster) ?? describeGuardHold(cluster);
+  const known = describeUnappliedValues(cluster) ?? describeBlockedDrain(cluster);
   if (known !== undefined) return known;
   const paused = describePause(cluster);
   if (paused !== undefined) return joinSentences(paused, describePendingNode(cluster));

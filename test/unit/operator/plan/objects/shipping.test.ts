@@ -1,10 +1,10 @@
-import { findLongHoldMs, findShippingObstacle } from '../../../../../src/operator/plan/facts/shipping.ts';
+import { findLongBlockMs, findShippingObstacle } from '../../../../../src/operator/plan/facts/shipping.ts';
 import { readCapiCluster } from '../../../../../src/operator/plan/objects/capi-cluster.ts';
 import { readControlPlane } from '../../../../../src/operator/plan/objects/control-plane.ts';
 import {
-  findAppliedProof,
-  nameProof,
-  readGuardHold,
+  findAppliedReceipt,
+  nameReceipt,
+  readBlockedDrain,
   readsLog,
 } from '../../../../../src/operator/plan/objects/shipping.ts';
 import { deployment, observed } from '../fixtures.ts';
@@ -68,7 +68,7 @@ test.each([
     { clusterResourceSetName: 'cni', resources: [{ name, applied: true, hash: 'sha256:other' }] },
     { clusterResourceSetName: 'audit-log-shipping', resources: [{ name, applied, hash: 'sha256:own' }] },
   ];
-  expect(findAppliedProof({ spec: { bindings } })).toBe(digest);
+  expect(findAppliedReceipt({ spec: { bindings } })).toBe(digest);
 });
 
 test.each([
@@ -77,7 +77,7 @@ test.each([
   ['# - --folder=/srv', true],
 ])('the added line "%s" keeps the name of the proof: %s', (line, isKept) => {
   const workloads = 'image: first\n- --store=https://logs.example\n';
-  expect(nameProof(workloads + line) === nameProof(workloads)).toBe(isKept);
+  expect(nameReceipt(workloads + line) === nameReceipt(workloads)).toBe(isKept);
 });
 
 test.each([
@@ -97,7 +97,7 @@ test.each([
     status: { deletion: { nodeDrainStartTime: '1970-01-01T00:00:00Z' } },
   };
   const message = '* Pod audit-log-shipping/audit-log-guard-a-b: deletionTimestamp set';
-  expect(readGuardHold(machine, { message })?.expiresMs).toBe(hours * 3_600_000);
+  expect(readBlockedDrain(machine, { message })?.expiresMs).toBe(hours * 3_600_000);
 });
 
 test.each([
@@ -112,5 +112,14 @@ test.each([
     lastTransitionTime: '',
     wait: { reason, message: '' },
   } as const;
-  expect(findLongHoldMs(observed({ deployment: { ...deployment(), condition } }))).toBe(ms);
+  expect(findLongBlockMs(observed({ deployment: { ...deployment(), condition } }))).toBe(ms);
+});
+
+test.each([
+  ['K0sControlPlane', ['Available'], true],
+  ['K0sControlPlane', ['Available', 'Deleting'], undefined],
+  ['KubeadmControlPlane', ['Available'], undefined],
+])('a %s with the conditions %j has an old k0smotron: %s', (kind, types, isOld) => {
+  const conditions = types.map((type) => ({ type, status: 'False' }));
+  expect(readControlPlane({ kind, status: { conditions } }).hasOldK0smotron).toBe(isOld);
 });

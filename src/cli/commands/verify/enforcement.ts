@@ -5,6 +5,7 @@ import type { KubeClient } from '../../../framework/kube/client.ts';
 import { isKubeError, KubeError } from '../../../framework/kube/errors.ts';
 import { findRemoteTarget, getAcceptedPolicy } from '../../../operator/plan/facts/deployed-state.ts';
 import { readStoredEntries } from '../../../operator/plan/facts/record.ts';
+import { OLD_K0SMOTRON } from '../../../operator/plan/reports/cluster/shipping.ts';
 import { getTargetState, type ClusterState } from '../../fleet/state/cluster-state.ts';
 import type { Observed } from '../../../operator/plan/types.ts';
 import { sha256Hex } from '../../../policy/hash.ts';
@@ -145,13 +146,22 @@ function describeError(error: unknown): string {
 }
 
 async function verifyShipping(
-  { capiCluster }: Observed,
+  observed: Observed,
   connection: ClusterAccess['connection'],
 ): Promise<Pick<Verification, 'shipping'>> {
-  if (!capiCluster?.hasShippingLabel) return {};
+  if (!observed.capiCluster?.hasShippingLabel) return {};
   try {
-    return { shipping: await withWorkloadCluster(connection, inspectShippers) };
+    const report = await withWorkloadCluster(connection, inspectShippers, { isUntrusted: true });
+    if (!guardMayFail(observed)) return { shipping: report };
+    const result = report.result === 'shipping' ? 'unprotected' : report.result;
+    return { shipping: { result, problems: [...report.problems, OLD_K0SMOTRON] } };
   } catch (error) {
     return { shipping: { result: 'unknown', problems: [describeError(error)] } };
   }
+}
+
+/** A control plane that cannot be read does not show that its k0smotron is new enough. */
+function guardMayFail({ capiCluster, controlPlaneStatus }: Observed): boolean {
+  const plane = controlPlaneStatus?.controlPlane;
+  return plane ? plane.hasOldK0smotron === true : capiCluster?.controlPlane?.kind === 'K0sControlPlane';
 }

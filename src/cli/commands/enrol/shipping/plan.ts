@@ -1,40 +1,48 @@
 import { parseGapIds } from '../../../../analysis/lint/enforcement/acceptance.ts';
 import { RESOURCE_SETS } from '../../../../api/kinds.ts';
-import { FLUX_SAFE_FLAG, SHIPPING_SELECTOR } from '../../../../api/names.ts';
 import { SHIPPING } from '../../../../api/shipping.ts';
 import { isKubeError } from '../../../../framework/kube/errors.ts';
 import { listAll } from '../../../../framework/kube/list-all.ts';
 import { findShippingObstacle } from '../../../../operator/plan/facts/shipping.ts';
 import type { ClusterAuditPolicy } from '../../../../operator/plan/objects/audit-policy.ts';
+import type { CapiCluster } from '../../../../operator/plan/objects/capi-cluster.ts';
 import { readObjectMeta } from '../../../../operator/plan/objects/object-meta.ts';
-import { nameProof } from '../../../../operator/plan/objects/shipping.ts';
+import { OLD_K0SMOTRON } from '../../../../operator/plan/reports/cluster/shipping.ts';
 import { formatList } from '../../../../text/format.ts';
+import { isPrunable } from '../../../fleet/forecast/pruning.ts';
 import { listNames } from '../../../fleet/names.ts';
 import { isServed } from '../../../fleet/read/read-fleet.ts';
 import type { Session } from '../../../fleet/read/session.ts';
-import { UsageError, VERSION } from '../../../io.ts';
-import type { Paragraph } from '../../../output/paragraphs.ts';
+import { formatUnlabelCommands } from '../../../fleet/warnings/log-warnings.ts';
+import { UsageError } from '../../../io.ts';
 import { parseStore } from '../../ship/store.ts';
-import type { Folder } from '../folder.ts';
-import { hasShipping, SHIPPING_FOLDER, type Enrolled } from '../layout.ts';
-import type { Site } from '../staging.ts';
+import { SHIPPERS_FOLDER, type Enrolled } from '../layout.ts';
 import type { Survey, SurveyedCluster, SurveyedPlane } from '../survey.ts';
-import { SHIPPING_FILES } from './manifests.ts';
-import { applySettings, renameProof, type ShippingSettings } from './settings.ts';
+import type { ShippingSettings } from './settings.ts';
 
 export interface ShippingOptions {
   store?: string;
   image?: string;
 }
 
+/** The sets in the management cluster. */
+export interface LiveSets {
+  byNamespace: ReadonlyMap<string, { isPrunable: boolean }>;
+  /** Reports whether a namespace was read. */
+  isInScope(namespace: string): boolean;
+}
+
 /** What a run does for shipping. */
-export interface ShippingPlan {
+export interface ShippingPlan extends Pick<ShippingSettings, 'logs' | 'taints'> {
   /** The namespaces that get the set in this run. */
   namespaces: string[];
-  logs: string[];
+  /** The namespaces whose set is in the folder's main build. */
+  builtWithPolicy: string[];
+  live: LiveSets;
   warnings: string[];
-  /** How to opt the clusters in. */
-  steps: Paragraph[];
+  /** The clusters that should get the label, and those that may record credentials. */
+  unlabelled: CapiCluster[];
+  exposed: CapiCluster[];
 }
 
 /** An address is written to Git, so it must not be able to carry a credential. */
@@ -46,15 +54,18 @@ export function checkStore(text: string): void {
     );
 }
 
-/** Returns the namespaces that already have the set. */
-export async function listLiveSets({ client }: Session, { namespace }: Survey): Promise<string[]> {
+export async function readLiveSets({ client }: Session, { namespace }: Survey): Promise<LiveSets> {
   if (!(await isServed(client, RESOURCE_SETS)))
     throw new UsageError(
       'shipping needs the ClusterResourceSet of Cluster API 1.11 or newer, so nothing was written. Upgrade Cluster API, or use --log.',
     );
   const scope = { namespace, fieldSelector: `metadata.name=${SHIPPING}` };
   try {
-    return await listAll(client, RESOURCE_SETS, scope, (raw) => readObjectMeta(raw).namespace);
+    const read = (raw: unknown) => [readObjectMeta(raw).namespace, { isPrunable: isPrunable(raw) }] as const;
+    return {
+      byNamespace: new Map(await listAll(client, RESOURCE_SETS, scope, read)),
+      isInScope: (name) => (namespace ?? name) === name,
+    };
   } catch (error) {
     if (!isKubeError(error, 'Forbidden')) throw error;
     throw new UsageError(
@@ -75,7 +86,10 @@ interface FolderClusters {
 function selectShippers({ planes }: Survey, { added, enrolled }: FolderClusters) {
   const own = [...added, ...enrolled.deployments.values()];
   const keys = new Set([undefined, ...own.map(({ key }) => key)]);
-  const namespaces = new Set([...own.map(({ namespace }) => namespace), ...enrolled.shippingNamespaces]);
+  const namespaces = new Set([
+    ...own.map(({ namespace }) => namespace),
+    ...enrolled.shippingNamespaces.keys(),
+  ]);
   const { inside = [], outside = [] } = Object.groupBy(
     planes.filter(({ unenrolledKey }) => keys.has(unenrolledKey)),
     ({ cluster }) => (own.length === 0 || namespaces.has(cluster.namespace) ? 'inside' : 'outside'),
@@ -83,10 +97,10 @@ function selectShippers({ planes }: Survey, { added, enrolled }: FolderClusters)
   return { inside, outside };
 }
 
-function warnAboutOutside(outside: readonly SurveyedPlane[], liveSets: readonly string[]): string[] {
+function warnAboutOutside(outside: readonly SurveyedPlane[], live: LiveSets): string[] {
   const able = outside.filter((each) => findObstacle(each) === undefined);
   const names = [...new Set(able.map(({ cluster }) => cluster.namespace))].filter(
-    (name) => !liveSets.includes(name),
+    (name) => !live.byNamespace.has(name),
   );
   if (names.length === 0) return [];
   return [
@@ -94,11 +108,7 @@ function warnAboutOutside(outside: readonly SurveyedPlane[], liveSets: readonly 
   ];
 }
 
-/** @param liveSets the namespaces that have the set in the management cluster */
-export function planShipping(
-  survey: Survey,
-  { liveSets, ...folder }: FolderClusters & { liveSets: readonly string[] },
-): ShippingPlan {
+export function planShipping(survey: Survey, folder: FolderClusters, live: LiveSets): ShippingPlan {
   const { policy, shippingNamespaces } = folder.enrolled;
   const { inside, outside } = selectShippers(survey, folder);
   const byObstacle = Map.groupBy(inside, findObstacle);
@@ -107,35 +117,71 @@ export function planShipping(
     (name) => !shippingNamespaces.has(name),
   );
   const { foreign = [], free = [] } = Object.groupBy(missing.sort(), (name) =>
-    liveSets.includes(name) ? 'foreign' : 'free',
+    live.byNamespace.has(name) ? 'foreign' : 'free',
   );
   const warnings = [...byObstacle].flatMap(([obstacle, group]) =>
     obstacle
-      ? `${listNames(
-          group.map(({ cluster }) => cluster),
-          true,
-          Infinity,
-        )}: Skipped for shipping, because ${obstacle}. See "kubectl audit-policy docs shipping".`
+      ? `${nameAll(group)}: Skipped for shipping, because ${obstacle}. See "kubectl audit-policy docs shipping".`
       : [],
   );
-  warnings.push(...warnAboutOutside(outside, liveSets));
+  const unprotected = able.filter(({ plane }) => plane?.hasOldK0smotron);
+  if (unprotected.length > 0)
+    warnings.push(`${nameAll(unprotected)}: Not protected, so its edits wait. ${OLD_K0SMOTRON}`);
+  warnings.push(...warnAboutOutside(outside, live));
   if (foreign.length > 0)
     warnings.push(
-      `A folder already ships the logs of namespace ${formatList(foreign)}, so this folder does not. Change the address or the image there. If it was this folder, list "../../${SHIPPING_FOLDER}" in the namespace's kustomization again.`,
+      `A folder already ships the logs of namespace ${formatList(foreign)}, so this folder does not. Change the address or the image there. If it was this folder, restore the namespace in "${SHIPPERS_FOLDER}", or delete its ClusterResourceSet "${SHIPPING}" and run this again.`,
     );
   const logs = able.flatMap(({ plane }) => (plane?.nodeLog?.startsWith('/') ? plane.nodeLog : []));
-  const { exposed = [], safe = [] } = Object.groupBy(able, (each) =>
-    mayRecordCredentials(each, survey, policy) ? 'exposed' : 'safe',
+  const { exposed = [], safe = [] } = Object.groupBy(
+    able.filter(({ cluster }) => !cluster.hasShippingLabel),
+    (each) => (mayRecordCredentials(each, survey, policy) ? 'exposed' : 'safe'),
   );
-  const steps = [
-    ...suggestLabels('A cluster ships its log once it has a label, which restarts nothing:', safe, survey),
-    ...suggestLabels(CREDENTIALS_STEP, exposed, survey),
-  ];
-  return { namespaces: free, logs: [...new Set(logs)].sort(), warnings, steps };
+  return {
+    namespaces: free,
+    builtWithPolicy: [...shippingNamespaces].flatMap(([name, isSeparate]) => (isSeparate ? [] : name)),
+    live,
+    logs: [...new Set(logs)].sort(),
+    taints: [...new Set(able.flatMap(({ taints }) => taints))].sort(),
+    warnings,
+    unlabelled: safe.map(({ cluster }) => cluster),
+    exposed: exposed.map(({ cluster }) => cluster),
+  };
 }
 
-const CREDENTIALS_STEP =
-  'The next clusters may record credentials, because a policy of their namespace accepts that gap. The shipper would send those too. Label them only if the store may have them, or is a gateway that filters them:';
+function nameAll(planes: readonly SurveyedPlane[]): string {
+  return listNames(
+    planes.map(({ cluster }) => cluster),
+    true,
+    Infinity,
+  );
+}
+
+/**
+ * A set selects every labelled Cluster of its namespace. Nobody has checked where a cluster that is left out writes its log, or what it records.
+ * @param added includes the clusters that only this run leaves alone
+ */
+export function requireCheckedLabels(
+  survey: Survey,
+  { added, enrolled }: FolderClusters,
+  live: LiveSets,
+): void {
+  const checked = new Set([undefined, ...added.map(({ key }) => key), ...enrolled.deployments.keys()]);
+  const inside = new Set(selectShippers(survey, { added, enrolled }).inside);
+  const left = survey.planes.filter(
+    (each) =>
+      each.cluster.hasShippingLabel &&
+      (!checked.has(each.unenrolledKey) || (inside.has(each) && findObstacle(each) !== undefined)),
+  );
+  if (left.length === 0) return;
+  const commands = formatUnlabelCommands(
+    left.map(({ cluster }) => cluster),
+    (namespace) => live.byNamespace.has(namespace),
+  );
+  throw new UsageError(
+    `${nameAll(left)} has the shipping label, but is left out or cannot ship, so nothing was written. Its guards could block every drain, and its shipper could send credentials. Remove the label from Git, and run:\n${commands.map((each) => `  ${each}`).join('\n')}`,
+  );
+}
 
 /** A user may have accepted that gap only because a collector removes the credentials before the store. */
 function mayRecordCredentials(
@@ -156,53 +202,5 @@ function findObstacle({ cluster, plane }: SurveyedPlane): string | undefined {
   return (
     findShippingObstacle(cluster.controlPlane?.kind ?? '', plane) ??
     (isUsable ? undefined : 'the path of its log is unusual, or does not end in ".log"')
-  );
-}
-
-function suggestLabels(
-  lead: string,
-  able: readonly SurveyedPlane[],
-  { cache, namespace }: Survey,
-): Paragraph[] {
-  const unlabelled = able.map(({ cluster }) => cluster).filter(({ hasShippingLabel }) => !hasShippingLabel);
-  if (unlabelled.length === 0) return [];
-  const targets =
-    unlabelled.length > 1 && able.length === cache.clusters.size
-      ? [`${namespace === undefined ? '-A' : `-n ${namespace}`} --all`]
-      : [...Map.groupBy(unlabelled, (each) => each.namespace)].map(
-          ([own, each]) => `-n ${own} ${each.map(({ name }) => name).join(' ')}`,
-        );
-  return [
-    lead,
-    ...targets.map((target) => ({
-      command: `kubectl label clusters.cluster.x-k8s.io ${target} ${SHIPPING_SELECTOR} --overwrite ${FLUX_SAFE_FLAG}`,
-    })),
-  ];
-}
-
-/** Creates or updates the folder `shipping`, and gives the proof the name of its settings. Returns the notes. */
-export function writeShipping(folder: Folder, settings: ShippingSettings, site: Site): string[] {
-  const isNew = !hasShipping(folder);
-  const locate = (name: string) => `${SHIPPING_FOLDER}/${name}`;
-  for (const [name, text] of isNew ? Object.entries(SHIPPING_FILES) : []) folder.create(locate(name), text);
-  const image = settings.image ?? (isNew ? findOperatorImage(site) : undefined);
-  const [workloads, proof] = [locate('workloads.yaml'), locate('proof.yaml')];
-  const before = folder.read(workloads) ?? '';
-  const text = applySettings(folder.locate(workloads), before, { ...settings, image });
-  folder.replace(workloads, renameProof(text, nameProof(text)));
-  folder.replace(proof, renameProof(folder.read(proof) ?? SHIPPING_FILES['proof.yaml'], nameProof(text)));
-  if (isNew || before.includes(nameProof(text))) return [];
-  return [
-    "The shipper's address, image or log folders have changed for every namespace of this folder. Each cluster's next edit waits until it has shipped again.",
-  ];
-}
-
-/** The image of another version may not understand the manifests. */
-function findOperatorImage({ operators }: Site): string {
-  const { image = '' } = operators[0] ?? {};
-  const [, version = VERSION] = /:v?(\d+\.\d+\.\d+)(?:@|$)/.exec(image) ?? [];
-  if (image !== '' && version === VERSION) return image;
-  throw new UsageError(
-    `no operator of version ${VERSION} can be read, so the shipper's image is unknown, and nothing was written. Name that version's image with --image.`,
   );
 }
