@@ -19,7 +19,7 @@ COPY docs docs
 COPY --from=base /nodejs/bin/node /base-node
 RUN SBOM_NODE=/base-node node build.mjs
 
-# No shell, no package manager, no node_modules: Node.js and one file.
+# No shell, no package manager, no node_modules: Node.js and the bundles.
 FROM base
 ARG VERSION=
 ARG REVISION=
@@ -30,10 +30,11 @@ LABEL org.opencontainers.image.title="audit-policy-operator" \
       org.opencontainers.image.revision="${REVISION}"
 WORKDIR /app
 COPY LICENSE ./
-COPY --from=build /src/dist/audit-policy-operator.mjs /src/dist/THIRD_PARTY_LICENSES.txt /src/dist/sbom.spdx.json ./
+COPY --from=build /src/dist/start.mjs /src/dist/audit-policy-operator.mjs /src/dist/ship.mjs ./
+COPY --from=build /src/dist/THIRD_PARTY_LICENSES.txt /src/dist/sbom.spdx.json ./
 USER 65532:65532
 # By default, V8 limits the heap to half of the container's memory limit. The option is in the image and not in the Deployment,
 # because it would remove the memory limit of the webhook's validator in an older image. See src/framework/runtime/heap-limits.ts.
 # Under a limit of 512 MiB, V8 would also shrink the semi-space to 1 MiB, and spend a third of the CPU time on garbage collection.
-ENTRYPOINT ["/nodejs/bin/node", "--max-old-space-size-percentage=75", "--max-semi-space-size=8", "/app/audit-policy-operator.mjs"]
+ENTRYPOINT ["/nodejs/bin/node", "--max-old-space-size-percentage=75", "--max-semi-space-size=8", "/app/start.mjs"]
 CMD ["manager"]

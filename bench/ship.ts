@@ -10,7 +10,6 @@ import { eventually } from '../test/support/eventually.ts';
 import { generateBaselineLog } from './baseline-log.ts';
 import { readCpuSeconds, readMemory } from './measure/usage.ts';
 import { generateAuditLog } from './simulate/cluster/audit-log.ts';
-import { PROGRAM } from './simulate/jq.ts';
 
 const RUNS = 3;
 /** A program runs at a steady rate for twice this time, and the second half counts. */
@@ -28,7 +27,7 @@ interface Program {
 const NODE_OPTIONS = readFileSync('Dockerfile', 'utf8').match(/--max-[\w-]+=\d+/g) ?? [];
 
 const prepareShip: Prepare = (logs, state, store, compression) => [
-  ...[process.execPath, ...NODE_OPTIONS, PROGRAM, 'ship', `--folder=${logs}`, `--state=${state}`],
+  ...[process.execPath, ...NODE_OPTIONS, 'dist/start.mjs', 'ship', `--folder=${logs}`, `--state=${state}`],
   ...[
     `--store=${store}${compression === 'zstd' ? '/insert/opentelemetry' : ''}`,
     '--cluster=edge-1',

@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PROGRAM } from '../../tools/demo/bundle.ts';
 import { renderKubeconfig } from '../control-plane/credentials.ts';
 import { endWithThisProcess } from '../control-plane/daemon.ts';
 import type { ControlPlane } from '../control-plane/start.ts';
@@ -12,7 +11,7 @@ import type { Api } from '../support/api.ts';
 import { eventually } from '../support/eventually.ts';
 import { asRecord, dig } from '../support/json.ts';
 import { createToken } from '../support/namespace.ts';
-import { moveArgs, ShipProcess } from './process.ts';
+import { moveArgs, PROGRAM, ShipProcess } from './process.ts';
 
 export const NAMESPACE = '/api/v1/namespaces/audit-log-shipping';
 export const NODE = '/api/v1/nodes/node-1';

@@ -3,10 +3,13 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
-import { PROGRAM } from '../../tools/demo/bundle.ts';
+import { REPO_ROOT } from '../control-plane/paths.ts';
 import { endWithThisProcess } from '../control-plane/daemon.ts';
 import { eventually } from '../support/eventually.ts';
 import { asArray, dig } from '../support/json.ts';
+
+/** The image's entry point. */
+export const PROGRAM = `${REPO_ROOT}/dist/start.mjs`;
 
 export const readManifests = (name: string): unknown[] =>
   parseAllDocuments(readFileSync(`examples/shipper/${name}.yaml`, 'utf8')).map(

@@ -101,6 +101,8 @@ test('the image contains only the program, its licenses and its SBOM, and prints
     'THIRD_PARTY_LICENSES.txt',
     'audit-policy-operator.mjs',
     'sbom.spdx.json',
+    'ship.mjs',
+    'start.mjs',
   ]);
 });
 

@@ -28,10 +28,12 @@ test('the image runs as a non-root user, without a shell', () => {
   expect(parseExecForm(image, 'CMD')).toEqual(['manager']);
 });
 
-test('the image contains a single bundled script, the licences and the SBOM', () => {
+test('the image contains the bundled scripts, the licences and the SBOM', () => {
   expect(listCopies(dockerfile)).toEqual([
     { source: 'LICENSE', target: '/app/LICENSE' },
+    { source: 'dist/start.mjs', target: '/app/start.mjs' },
     { source: 'dist/audit-policy-operator.mjs', target: '/app/audit-policy-operator.mjs' },
+    { source: 'dist/ship.mjs', target: '/app/ship.mjs' },
     { source: 'dist/THIRD_PARTY_LICENSES.txt', target: '/app/THIRD_PARTY_LICENSES.txt' },
     { source: 'dist/sbom.spdx.json', target: '/app/sbom.spdx.json' },
   ]);

@@ -5,6 +5,6 @@
 source "$(dirname "$0")/functions.sh"
 begin_image
 add_program "$workspace/bin/node" /node
-cp dist/audit-policy-operator.mjs "$root/"
-commit_image "$2" --entrypoint '["/node", "/audit-policy-operator.mjs"]'
+cp dist/{start,audit-policy-operator,ship}.mjs "$root/"
+commit_image "$2" --entrypoint '["/node", "/start.mjs"]'
 export_image "$2"
