@@ -20,18 +20,21 @@ const { scenario: chosen = names } = new Command('node test/long/shipping.ts')
   .opts<{ scenario?: string[] }>();
 
 skipUnlessProvided('shipping', 'AUDIT_POLICY_TEST_STORES', ['victoria-logs']);
-await withMachines(async (management, workspace) => {
-  await buildImages('bundle', workspace.dir, IMAGE);
-  const store = await Store.prepare('VictoriaLogs', workspace.dir);
-  await store.start();
-  try {
-    // They run in turn, because the README's commands select all namespaces.
-    for (const [index, [name, test]] of Object.entries(SCENARIOS).entries()) {
-      if (!chosen.includes(name)) continue;
-      const site = new Site(management, workspace, name, buildProviderOptions(6443 + index));
-      assert.ok(await site.runScenario(() => test(site, store)), `${name} failed`);
+await withMachines(
+  async (management, workspace) => {
+    await buildImages('bundle', workspace.dir, IMAGE);
+    const store = await Store.prepare('VictoriaLogs', workspace.dir);
+    await store.start();
+    try {
+      // They run in turn, because the README's commands select all namespaces.
+      for (const [index, [name, test]] of Object.entries(SCENARIOS).entries()) {
+        if (!chosen.includes(name)) continue;
+        const site = new Site(management, workspace, name, buildProviderOptions(6443 + index));
+        assert.ok(await site.runScenario(() => test(site, store)), `${name} failed`);
+      }
+    } finally {
+      await store.stop();
     }
-  } finally {
-    await store.stop();
-  }
-});
+  },
+  { needsLogs: true },
+);

@@ -27,7 +27,7 @@ export async function runBesideKcm(m: Management): Promise<void> {
 async function install(m: Management): Promise<void> {
   const { repository } = m.fleet;
   const { spec } = await m.api.get(POLICY_CRD);
-  await installOperator(m, { kcmRollouts: { enabled: true } });
+  await installOperator(m, { kcmRollouts: { enabled: true }, manager: { log: 'disposable' } });
   assert.deepEqual((await m.api.get(POLICY_CRD)).spec, spec);
   repository.copyFromProject('examples/gitops-kcm/fleet', 'fleet');
   repository.edit('fleet/edge-1.yaml', / +auditpolicy.dev\/policy: (\S+)\n(.*)/s, '$2  auditPolicy: $1\n');

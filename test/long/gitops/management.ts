@@ -45,7 +45,7 @@ export class Management {
   }
 
   /** Fills in the marked lines of the copied examples, shortens their intervals, and does what `flux bootstrap --path=flux` does. */
-  async bootstrap(operatorValues: string[] = [], rollDeadline = '30s'): Promise<void> {
+  async bootstrap(operatorValues: string[] = [], rollDeadline = '30s', log = 'disposable'): Promise<void> {
     const { repository } = this;
     const commit = this.project.commit();
     for (const file of globSync('**/*.yaml', { cwd: repository.dir })) {
@@ -58,7 +58,7 @@ export class Management {
       repository.write(file, text);
     }
     repository.edit('operator/operator.yaml', /^ {4}injection: .*\n/m, '');
-    for (const line of [`manager: {rollDeadline: ${rollDeadline}}`, ...operatorValues])
+    for (const line of [`manager: {rollDeadline: ${rollDeadline}, log: '${log}'}`, ...operatorValues])
       repository.edit('operator/operator.yaml', '  values:\n', `$&    ${line}\n`);
     repository.commit();
     await this.run('kubectl create namespace flux-system');

@@ -14,6 +14,7 @@ import { installProviderCrds } from './provider.ts';
 /** Runs a test in its own network namespace, with Flux, Cluster API and the operator of examples/gitops. */
 export async function withMachines(
   test: (management: Management, workspace: Workspace) => Promise<void>,
+  { needsLogs = false } = {},
 ): Promise<void> {
   if (!isIsolated()) {
     skipUnlessNodesCanRun('cloud-init', 'etcdctl', 'git', 'go');
@@ -26,7 +27,11 @@ export async function withMachines(
     withManagement(startProviders, async (management) => {
       management.repository.copyFromProject('examples/gitops');
       management.repository.edit('clusters/kustomization.yaml', '  - edge-1.yaml\n', '');
-      await management.bootstrap(['clusterClass: {enabled: true}', 'injection: {enabled: true}'], '150s');
+      await management.bootstrap(
+        ['clusterClass: {enabled: true}', 'injection: {enabled: true}'],
+        '150s',
+        needsLogs ? '' : 'disposable',
+      );
       await management.push('audit-rollout');
       await test(management, workspace);
     }),
