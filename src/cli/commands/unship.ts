@@ -50,7 +50,7 @@ Examples:
   $ ${name} unship --all -A
 
 Removes the label ${LABEL_SHIPPING} from each Cluster, and deletes
-the shipper, the guards and their Namespaces, using the Secret <cluster>-kubeconfig.
+the shipper and the guards, using the Secret <cluster>-kubeconfig.
 Unsent events stay on the nodes. If Git has the label, remove it there first.
 Exit code: 0 success, 1 a cluster was not found or not cleaned, 2 usage error,
 or the management cluster cannot be read.`;
