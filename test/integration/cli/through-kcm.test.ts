@@ -9,6 +9,7 @@ import { installKubeadmCrd } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
 import {
   deploymentManifest,
+  DISPOSABLE_LOG,
   METADATA_RULES,
   NONE_FOR_BOB,
   policyManifest,
@@ -43,7 +44,7 @@ let reader: Reader;
 let tenant: string;
 
 const annotated = (name: string, policy: string) =>
-  deploymentManifest(name, {}, { 'auditpolicy.dev/policy': policy });
+  deploymentManifest(name, {}, { ...DISPOSABLE_LOG, 'auditpolicy.dev/policy': policy });
 const plain = (name: string, auditPolicy?: string) => deploymentManifest(name, { auditPolicy });
 const apply = (name: string, body: Record<string, unknown>) =>
   s.api.apply(clusterDeployments('fleet', name), body, { fieldManager: 'git' });

@@ -113,6 +113,7 @@ test('a guard also blocks a drain while another node has no shipper, and verify 
 
 test('a guard whose signal came before its start ends all the same', async () => {
   await fleet.admin.delete(`${NAMESPACE}/pods/guard`);
+  expect((await verify()).problems).toEqual([expect.stringContaining('was evicted')]);
   expect(await (await node.evictGuard(root, { isSignalLost: true })).ended).toBe(0);
   await fleet.admin.delete(`${NAMESPACE}/pods/guard`, { gracePeriodSeconds: '0' });
   await node.createPod('guard');
