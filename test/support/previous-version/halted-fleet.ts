@@ -146,7 +146,7 @@ export class HaltedFleet {
       const waves = { 'auditpolicy.dev/wave': String(wave) };
       const deployment =
         this.path === 'kcm'
-          ? deploymentManifest(name, {}, { ...waves, 'auditpolicy.dev/policy': policy })
+          ? deploymentManifest(name, {}, { ...waves, ...DISPOSABLE_LOG, 'auditpolicy.dev/policy': policy })
           : deploymentManifest(name, { auditPolicy: policy }, { ...waves, ...DISPOSABLE_LOG });
       await this.api.create(clusterDeployments(FLEET), deployment);
       await this.waitForHash(name, GOOD);
