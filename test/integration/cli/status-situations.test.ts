@@ -6,7 +6,13 @@ import { apiFromKubeconfig } from '../../support/api.ts';
 import { parseTable, runOn } from '../../support/cli.ts';
 import { installKubeadmCrd, type ControlPlanes } from '../../support/control-planes.ts';
 import { eventually } from '../../support/eventually.ts';
-import { deploymentManifest, METADATA_RULES, NONE_FOR_BOB, REQUEST_RULES } from '../../support/fleet.ts';
+import {
+  deploymentManifest,
+  DISPOSABLE_LOG,
+  METADATA_RULES,
+  NONE_FOR_BOB,
+  REQUEST_RULES,
+} from '../../support/fleet.ts';
 import { installCrdFiles, installCrds } from '../../support/install-crds.ts';
 import { startKcm, type RunningKcm } from '../../support/kcm-stand-in.ts';
 import { auditPolicies, clusterDeployments, deployments, leases, namespaces } from '../../support/kinds.ts';
@@ -71,7 +77,12 @@ function buildManifests(policy: string, ofProd = {}) {
     deploymentManifest(
       name,
       { config: { controlPlaneNumber: 3 } },
-      { 'auditpolicy.dev/policy': policy, 'auditpolicy.dev/wave': wave, ...(name === 'prod' && ofProd) },
+      {
+        ...DISPOSABLE_LOG,
+        'auditpolicy.dev/policy': policy,
+        'auditpolicy.dev/wave': wave,
+        ...(name === 'prod' && ofProd),
+      },
     ),
   );
 }

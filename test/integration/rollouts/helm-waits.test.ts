@@ -2,10 +2,16 @@ import { objectPath } from '../../../src/framework/kube/resources.ts';
 import { getControlPlaneVersions } from '../../../src/operator/plan/objects/control-plane-kinds.ts';
 import { readHelmRelease } from '../../../src/operator/plan/objects/helm-release.ts';
 import { ControlPlanes, installControlPlaneCrds } from '../../support/control-planes.ts';
-import { METADATA_RULES, policyDependency, REQUEST_RULES } from '../../support/fleet.ts';
+import {
+  deploymentManifest,
+  DISPOSABLE_LOG,
+  METADATA_RULES,
+  policyDependency,
+  REQUEST_RULES,
+} from '../../support/fleet.ts';
 import { serveChart, type ChartServer } from '../../support/flux-charts.ts';
 import { eventuallyRolled, startFluxWorld, type FluxWorld } from '../../support/flux-world.ts';
-import { helmReleases } from '../../support/kinds.ts';
+import { clusterDeployments, helmReleases } from '../../support/kinds.ts';
 import { readRolledOut } from '../../support/rolled-out.ts';
 import { METADATA, REQUEST } from '../../support/rollout-steps.ts';
 import type { Scenario } from '../../support/scenario.ts';
@@ -42,7 +48,10 @@ async function breakCluster(timeout: string): Promise<ControlPlanes> {
     "has(status.conditions) && status.conditions.exists(c, c.type == 'MachinesUpToDate' && c.status == 'True')";
   await chart.publish(s.api, s.namespace, 'kubeadm');
   await s.fleet.createPolicy('p');
-  await s.fleet.createDeployment('c', { auditPolicy: 'p' });
+  await s.api.create(
+    clusterDeployments(s.namespace),
+    deploymentManifest('c', { auditPolicy: 'p' }, DISPOSABLE_LOG),
+  );
   await s.fleet.createRelease(
     'c',
     { version: 'v1.36.3', infrastructureRef: machine, machineTemplateRef: machine },

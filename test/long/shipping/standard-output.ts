@@ -30,11 +30,11 @@ export async function shipStandardOutput(site: Site, store: Store): Promise<void
     const first = await site.waitForPolicy('Succeeded');
     const requests = await startRequests(site, store);
 
-    site.record('2. diff forecasts the wait, and the cluster opts in before its token exists');
+    site.record('2. diff warns, and the cluster opts in before its token exists');
     writePolicy('after');
     assert.match(
       await site.run('kubectl audit-policy diff -n fleet -f policy.yaml || [ $? = 1 ]'),
-      /would wait for shipping/,
+      /enrol FOLDER -A --store URL/,
     );
     const output = await site.run(
       `kubectl audit-policy enrol shipping -n fleet --store ${gateway.url} --image ${IMAGE}`,

@@ -51,7 +51,7 @@ export const shippingRows = defineRows({ group: 'The nodes are not replaced' }, 
         '* Pod audit-log-shipping/audit-log-guard-a-b: deletionTimestamp set, but still not removed from the Node',
       );
       await w.advanceMinutes(1);
-      await eventually(async () => expect((await w.condition())?.message).toContain('holds the drain'));
+      await eventually(async () => expect((await w.condition())?.message).toContain('blocks the drain'));
     },
     async act(w) {
       await w.advanceMinutes(2);
