@@ -43,7 +43,7 @@ const readLoginName = () => /secretName: ([\w-]+)/.exec(read(WORKLOADS))?.[1];
 /** Returns the Secrets that Cluster API would apply to a namespace's clusters, by name. */
 async function readLogins(namespace: string) {
   const { data = {} } = await fleet.admin.get(kinds.secrets(namespace, 'audit-store'));
-  const secrets = Object.values(data).flatMap((text) => parseManifests(atob(String(text))));
+  const secrets = Object.values(data).flatMap((text) => parseManifests(atob(text)));
   return Object.fromEntries(
     secrets.map(({ data, metadata }) => [String(dig(metadata, 'name')), atob(String(dig(data, 'token')))]),
   );

@@ -16,7 +16,7 @@ test.each([
   expect(
     await access.then(
       () => 'read',
-      ({ code }: { code: string }) => code,
+      (error: unknown) => (error as { code: string }).code,
     ),
   ).toBe(result);
 });

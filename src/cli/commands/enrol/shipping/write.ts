@@ -97,4 +97,4 @@ function chooseImage(workloads: Workloads, isNew: boolean, { operators }: Site):
 
 const readVersion = (image: string) => /:v?(\d+\.\d+\.\d+)(?:@|$)/.exec(image)?.[1];
 const isOwnVersion = (image: string) => (readVersion(image) ?? VERSION) === VERSION;
-const getRepository = (image: string) => image.replace(/(?::[\w.-]+)?(?:@.*)?$/, '');
+const getRepository = (image: string) => image.split('@')[0]?.replace(/:[^:/]+$/, '');
