@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
-import { getList, getString } from '../../api/json.ts';
+import { parseAllDocuments } from 'yaml';
+import { at, getList, getString } from '../../api/json.ts';
 import { NAMESPACES, SECRETS } from '../../api/kinds.ts';
 import { getLoginKey, SHIPPING, STORE_SECRET } from '../../api/shipping.ts';
 import type { KubeClient } from '../../framework/kube/client.ts';
@@ -30,6 +31,12 @@ interface Options extends ConnectionOptions, LoginFiles {
   store: string;
 }
 
+/** The shipper's Secret in the workload clusters. */
+interface Login {
+  name: string;
+  data: Record<string, string>;
+}
+
 /** The key of each file in the Secret that the shipper mounts. */
 const KEYS = {
   tokenFile: 'token',
@@ -46,8 +53,9 @@ Example:
       --store https://logs.example --token-file token
 
 Creates or updates the Secret ${STORE_SECRET} in each namespace that the folder of
-"enrol --store" ships. The files replace that store's whole login. Cluster API
-copies the login to the clusters, whose shippers send it only to that store.
+"enrol --store" ships. The files replace that store's whole login, but a CA alone
+replaces only the CA. Cluster API copies the login to the clusters, whose
+shippers send it only to that store.
 Exit code: 0 success, 1 a namespace did not get the login, 2 usage error, or the
 management cluster cannot be read.`;
 
@@ -71,13 +79,13 @@ export function addStoreLogin(program: Command, io: Io, finish: Finish): void {
     .action(async (path: string, options: Options) => {
       const folder = new Folder(path);
       const { origin } = parseStore(options.store);
-      const data = buildLogin(folder, origin, options);
+      const login = buildLogin(folder, origin, options);
       const namespaces = [...(await listShippingNamespaces(folder, new KustomizationReader([]))).keys()];
       let stored = 0;
       await withSession(options, io, ({ client }) =>
         forEachLimit(namespaces.values(), MAX_PARALLEL_NAMESPACES, async (namespace) => {
           try {
-            await storeLogin(client, namespace, data);
+            await storeLogin(client, namespace, login);
             stored += 1;
           } catch (error) {
             if (!isKubeError(error, 'Forbidden', 'NotFound', 'Conflict', 'AlreadyExists', 'Invalid'))
@@ -91,8 +99,7 @@ export function addStoreLogin(program: Command, io: Io, finish: Finish): void {
     });
 }
 
-/** Returns the entry of the set's Secret, which is the manifest of the shipper's Secret. */
-function buildLogin(folder: Folder, origin: string, options: Options): Record<string, string> {
+function buildLogin(folder: Folder, origin: string, options: Options): Login {
   if (!hasShipping(folder))
     throw new UsageError(`${folder.locate('.')} ships no logs. Name the folder of "enrol --store".`);
   const { shipper } = new Workloads(folder);
@@ -109,14 +116,22 @@ function buildLogin(folder: Folder, origin: string, options: Options): Record<st
         ? `${file} has --ca-file, so the login needs that file too. Add --ca-file.`
         : `the shipper would ignore the CA. Uncomment --ca-file in ${file} first.`,
     );
-  const name = String(shipper.getIn(path));
+  return { name: String(shipper.getIn(path)), data: readFiles(options) };
+}
+
+/** Returns the entry of the set's Secret, which is the manifest of the shipper's Secret. */
+function buildEntry({ name, data }: Login, existing: unknown): Record<string, string> {
+  const key = getLoginKey(name);
+  const [stored] = parseAllDocuments(atob(getString(existing, 'data', key) ?? ''));
+  const isOnlyCa = Object.keys(data).every((file) => file === KEYS.caFile);
+  const kept = isOnlyCa ? (at(stored?.toJS(), 'data') as object | undefined) : undefined;
   const secret = {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name, namespace: SHIPPING },
-    data: readFiles(options),
+    data: { ...kept, ...data },
   };
-  return { [getLoginKey(name)]: Buffer.from(toYaml([secret])).toString('base64') };
+  return { [key]: btoa(toYaml([secret])) };
 }
 
 /** A login that the shipper cannot use would stop every cluster's shipping, so it gets the shipper's checks. */
@@ -144,11 +159,7 @@ function readFiles(files: LoginFiles): Record<string, string> {
 }
 
 /** Cluster API makes the set an owner of the Secret. With the Namespace as a second owner, the Secret outlives the set. */
-async function storeLogin(
-  client: KubeClient,
-  namespace: string,
-  data: Record<string, string>,
-): Promise<void> {
+async function storeLogin(client: KubeClient, namespace: string, login: Login): Promise<void> {
   const { uid } = readObjectMeta(await client.get(NAMESPACES, { name: namespace }));
   const id = { namespace, name: STORE_SECRET };
   const existing = await client.find(SECRETS, id);
@@ -156,6 +167,7 @@ async function storeLogin(
     ...getList(existing, 'metadata', 'ownerReferences').filter((each) => getString(each, 'uid') !== uid),
     { apiVersion: 'v1', kind: 'Namespace', name: namespace, uid },
   ];
+  const data = buildEntry(login, existing);
   const secret = { metadata: { ...id, ownerReferences }, type: 'addons.cluster.x-k8s.io/resource-set', data };
   await (existing === undefined
     ? client.create(SECRETS, id, secret)

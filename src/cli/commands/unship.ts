@@ -10,7 +10,7 @@ import { readCapiCluster, type CapiCluster } from '../../operator/plan/objects/c
 import { readObjectMeta } from '../../operator/plan/objects/object-meta.ts';
 import { isShippingEntry } from '../../operator/plan/objects/shipping.ts';
 import { listOwnPods } from '../../shipper/cluster.ts';
-import { getName, selectPods } from '../../shipper/objects.ts';
+import { getName, getNodeName, isTerminating, selectPods } from '../../shipper/objects.ts';
 import { forEachLimit } from '../fleet/read/read-fleet.ts';
 import {
   addScopeOptions,
@@ -51,7 +51,8 @@ Examples:
 
 Removes the label ${LABEL_SHIPPING} from each Cluster, and deletes
 the shipper and the guards, using the Secret <cluster>-kubeconfig.
-Unsent events stay on the nodes. If Git has the label, remove it there first.
+That ends a blocked drain, whose node is then deleted with its unsent events.
+The other nodes keep theirs. If Git has the label, remove it there first.
 Exit code: 0 success, 1 a cluster was not found or not cleaned, 2 usage error,
 or the management cluster cannot be read.`;
 
@@ -106,8 +107,11 @@ async function unshipAll(
 
 async function tryUnship(client: KubeClient, cluster: CapiCluster, io: Io): Promise<Result> {
   try {
-    await unship(client, cluster, io);
-    return { isDone: true, line: `${TICK} ${cluster.key}: no longer ships its log\n` };
+    const losses = (await unship(client, cluster, io)).map(
+      (node) =>
+        `  The drain of node "${printableLine(node)}" is no longer blocked, so its unsent events will be deleted.\n`,
+    );
+    return { isDone: true, line: `${TICK} ${cluster.key}: no longer ships its log\n${losses.join('')}` };
   } catch (error) {
     if (!isKubeError(error)) throw error;
     const cause = printableLine(error.message.replace(/\.$/, ''));
@@ -119,11 +123,11 @@ async function tryUnship(client: KubeClient, cluster: CapiCluster, io: Io): Prom
 }
 
 /** The binding's entry would keep Cluster API from installing the shipper again, and would still count as a receipt. */
-async function unship(client: KubeClient, { name, namespace }: CapiCluster, io: Io): Promise<void> {
+async function unship(client: KubeClient, { name, namespace }: CapiCluster, io: Io): Promise<string[]> {
   const id = { name, namespace };
   const { connection } = await readClusterAccess(client, id, io.env);
   await client.mergePatch(CLUSTERS, id, { metadata: { labels: { [LABEL_SHIPPING]: null } } });
-  await withWorkloadCluster(connection, deleteWorkloads);
+  const unblocked = await withWorkloadCluster(connection, deleteWorkloads);
   const index = findEntry(await client.find(kinds.RESOURCE_SET_BINDINGS, id));
   const path = `/spec/bindings/${index}`;
   if (index >= 0)
@@ -131,13 +135,16 @@ async function unship(client: KubeClient, { name, namespace }: CapiCluster, io: 
       { op: 'test', path: `${path}/clusterResourceSetName`, value: SHIPPING },
       { op: 'remove', path },
     ]);
+  return unblocked;
 }
 
 function findEntry(binding: unknown): number {
   return getList(binding, 'spec', 'bindings').findIndex(isShippingEntry);
 }
 
-async function deleteWorkloads(client: KubeClient): Promise<void> {
+/** Returns the nodes whose drain a guard was blocking. */
+async function deleteWorkloads(client: KubeClient): Promise<string[]> {
+  const blocking = selectPods(await listOwnPods(client), GUARD).filter(isTerminating);
   const remove = (...args: Parameters<KubeClient['delete']>) =>
     client.delete(...args).catch((error: unknown) => {
       if (!isKubeError(error, 'NotFound')) throw error;
@@ -151,4 +158,5 @@ async function deleteWorkloads(client: KubeClient): Promise<void> {
   // On a broken node, a guard would stay for its whole grace period.
   for (const name of selectPods(await listOwnPods(client), GUARD).map(getName))
     await remove(kinds.PODS, { namespace: SHIPPING, name }, { isForced: true });
+  return blocking.map(getNodeName);
 }

@@ -1,6 +1,7 @@
 // `enrol --store` and `--log` on a real API server, with the real kubectl. The steps build on each other.
 import { existsSync, globSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { rootCertificates } from 'node:tls';
 import { nameReceipt } from '../../../src/operator/plan/objects/shipping.ts';
 import { startFleet, type Fleet } from '../../shipper/fleet.ts';
 import { parseManifests } from '../../support/chart.ts';
@@ -170,6 +171,16 @@ test.each([
 ])('store-login stores nothing for %s', async (_, store, token) => {
   expect((await storeLogin(store, token)).code).toBe(2);
   expect(Object.values(await readLogins('fleet'))).toEqual(['second']);
+});
+
+test('store-login with only a CA keeps the token', async () => {
+  edit(WORKLOADS, '# - --ca-file', '- --ca-file');
+  const args = ['--store', 'https://logs.example', '--ca-file', files.write('ca.crt', rootCertificates[0]!)];
+  const { code } = await fleet.run('store-login', join(ROOT, 'audit'), ...args);
+  edit(WORKLOADS, '- --ca-file', '# - --ca-file');
+  expect([code, Object.values(await readLogins('fleet'))]).toEqual([0, ['second']]);
+  const { data = {} } = await fleet.admin.get(kinds.secrets('fleet', 'audit-store'));
+  expect(atob(Object.values(data).join())).toContain('ca.crt');
 });
 
 test('a folder whose shipping was deleted is rejected', async () => {

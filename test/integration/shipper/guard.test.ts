@@ -205,7 +205,10 @@ test('unship ends a hold, and leaves no guard, label or proof', async () => {
   await fleet.shell('kubectl label cluster -n fleet edge-1 auditpolicy.dev/shipping=enabled');
   await fleet.admin.delete(`${NAMESPACE}/configmaps/holds`);
   const guard = await evictDuringOutage();
-  expect((await fleet.run('unship', '--all', '-A')).code).toBe(0);
+  if (!(await fleet.admin.find(`${NAMESPACE}/pods/guard`))) await node.createPod('guard');
+  await fleet.admin.delete(`${NAMESPACE}/pods/guard`);
+  const { code, out } = await fleet.run('unship', '--all', '-A');
+  expect([code, out.match(/node "/g)?.length]).toEqual([0, 1]);
   expect(await guard.ended).toBe(0);
   const left = await fleet.shell(`kubectl get pods,clusterroles,clusterrolebindings -A -o name
     kubectl get roles,rolebindings -n kube-system -o name

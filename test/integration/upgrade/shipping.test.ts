@@ -90,6 +90,20 @@ describe.each(readSavedShipping())('the shipping of $version', (saved) => {
     expect(listParts(folder)).toEqual(listParts(join(root, 'new')));
   });
 
+  test("the API server accepts the upgraded shipper with the user's large memory request", async () => {
+    const folder = join(root, 'large');
+    const text = saved.folder['shipping/workloads.yaml']!.replace('memory: 128Mi', 'memory: 2Gi');
+    writeFiles(folder, { ...saved.folder, 'shipping/workloads.yaml': text });
+    expect((await fleet.run('enrol', folder, '-n', 'fleet')).out).toContain('store-login');
+    const path = join(folder, 'shipping/workloads.yaml');
+    const shipper = parseManifests(readFileSync(path, 'utf8')).find(({ kind }) => kind === 'DaemonSet');
+    const moved = { ...shipper, metadata: { name: 'large', namespace: 'default' } };
+    const file = files.write('large.json', JSON.stringify(moved));
+    expect(await fleet.shell(`kubectl create --dry-run=server -o yaml -f ${file}`)).toMatch(
+      /--login-for.*2Gi/s,
+    );
+  });
+
   test('with an image from another registry, enrol keeps the manifests until it is given an image', async () => {
     const folder = join(root, 'mirror');
     const text = saved.folder['shipping/workloads.yaml']!.replaceAll('image: ', 'image: mirror.example/');

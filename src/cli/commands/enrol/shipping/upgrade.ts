@@ -31,8 +31,10 @@ export function upgradeShipping(folder: Folder, { documents, guard, shipper }: W
   for (const [name, value] of [...options, ['--login-for', findLoginOrigin(shipper)] as const])
     if (value !== undefined && findOption(shipper, name) === undefined)
       shipper.addIn([...CONTAINER, 'args'], `${name}=${value}`);
-  const limit = [...CONTAINER, 'resources', 'limits', 'memory'];
-  if (!shipper.hasIn(limit)) shipper.setIn(limit, '1Gi');
+  const memory = (field: string) => [...CONTAINER, 'resources', field, 'memory'];
+  // The user's own request may be above this limit, and the API server would then reject the DaemonSet.
+  if (!shipper.hasIn(memory('limits')) && shipper.getIn(memory('requests')) === '128Mi')
+    shipper.setIn(memory('limits'), '1Gi');
 
   const text = folder.read(SET_PATH) ?? '';
   const set = parseAllDocuments(text);

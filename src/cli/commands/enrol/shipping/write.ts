@@ -23,13 +23,13 @@ export function writeShipping(
   { isSeparate, ...options }: ShippingOptions & { isSeparate: boolean },
   site: Site,
 ): { notes: string[]; steps: Paragraph[] } {
-  const { notes, origin, isNewStore } = writeManifests(folder, plan, options, site);
+  const { notes, origin, needsLogin } = writeManifests(folder, plan, options, site);
   for (const name of plan.namespaces)
     if (isSeparate) addShipper(folder, name);
     else addToNamespace(folder, name, SHIPPING_FOLDER);
   if (isSeparate) notes.push(...separateShipping(folder, plan.builtWithPolicy, plan.live));
   const steps: Paragraph[] = [];
-  if (origin !== undefined && (isNewStore || plan.namespaces.length > 0))
+  if (origin !== undefined && (needsLogin || plan.namespaces.length > 0))
     steps.push(
       'If the store needs a login, save its token in the file "token", and give it to all namespaces:',
       {
@@ -58,7 +58,8 @@ function writeManifests(folder: Folder, plan: ShippingPlan, options: ShippingOpt
   const [before, originBefore] = [workloads.toString(), findLoginOrigin(workloads.shipper)];
   const image = options.image ?? chooseImage(workloads, isNew, site);
   const notes: string[] = [];
-  if (isOutdated(workloads))
+  const wasOutdated = isOutdated(workloads);
+  if (wasOutdated)
     if (image !== undefined && isOwnVersion(image)) upgradeShipping(folder, workloads);
     else
       notes.push(
@@ -77,7 +78,8 @@ function writeManifests(folder: Folder, plan: ShippingPlan, options: ShippingOpt
       "The shipper's address, image or log folders have changed for every namespace of this folder. Each cluster's next edit waits until it has shipped again.",
     );
   const origin = findLoginOrigin(workloads.shipper);
-  return { notes, origin, isNewStore: origin !== originBefore };
+  // The Secret of 0.14.0 is deleted with its ClusterResourceSet, until `store-login` gives it a second owner.
+  return { notes, origin, needsLogin: wasOutdated || origin !== originBefore };
 }
 
 /** The image of another version may not understand the manifests. A user's own registry may not have the operator's image. */
