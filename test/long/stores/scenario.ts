@@ -162,6 +162,8 @@ export class Scenario {
       await assertStored(store, place, readWritten(place));
     });
     await this.stop();
+    // A shipper sends its last events when it stops, and VictoriaLogs shows them only a second or two later.
+    await sleep(5000);
     await this.#forEachStore(async (store) => {
       const events = await store.export(exportAll);
       await assertPluginReads(store, events);
