@@ -192,6 +192,16 @@ test('verify reports a node that was deleted during its hold', async () => {
   ]);
 });
 
+test('verify fails while only the shipper or the guard has been updated', async () => {
+  const pod = `${NAMESPACE}/pods/guard`;
+  if (await fleet.admin.find(pod)) await fleet.admin.delete(pod, { gracePeriodSeconds: '0' });
+  await node.createPod('guard');
+  store.reply = () => ({ status: 200 });
+  await eventually(async () => expect((await verify()).result).not.toBe('not shipping'));
+  await fleet.admin.mergePatch(pod, { metadata: { labels: { 'app.kubernetes.io/instance': 'newer' } } });
+  expect((await verify()).result).toBe('not shipping');
+});
+
 test('unship ends a hold, and leaves no guard, label or proof', async () => {
   const bindings = ['other', 'audit-log-shipping'].map((clusterResourceSetName) => ({
     clusterResourceSetName,

@@ -1,8 +1,15 @@
+import { at } from '../../../api/json.ts';
 import type { KubeClient } from '../../../framework/kube/client.ts';
 import { NODE_NOTES, SHIPPING } from '../../../api/shipping.ts';
 import { listNodes, listOwnPods } from '../../../shipper/cluster.ts';
 import { listLostNodes, NO_SHIPPER, readNotes } from '../../../shipper/notes.ts';
-import { findNodeProblem, getName } from '../../../shipper/objects.ts';
+import {
+  findNodeProblem,
+  getName,
+  getNodeName,
+  isTerminating,
+  LABEL_RECEIPT,
+} from '../../../shipper/objects.ts';
 
 /** The live state of an opted-in cluster's shippers, as printed by `-o json`. */
 export interface ShippingReport {
@@ -16,7 +23,7 @@ export async function inspectShippers(client: KubeClient): Promise<ShippingRepor
   if (nodes.length === 0)
     return { result: 'not shipping', problems: ['The cluster has no control-plane Node.'] };
   const problems = nodes.map(getName).flatMap((node) => {
-    const problem = findNodeProblem(node, pods);
+    const problem = findNodeProblem(node, pods) ?? findMixedSettings(node, pods);
     return problem === undefined ? [] : `Node "${node}": ${problem}`;
   });
   const lost = listLostNodes(await readNotes(client), nodes).map(
@@ -25,4 +32,12 @@ export async function inspectShippers(client: KubeClient): Promise<ShippingRepor
   );
   const result = problems.length > 0 ? 'not shipping' : lost.length > 0 ? 'events lost' : 'shipping';
   return { result, problems: [...problems, ...lost] };
+}
+
+/** No receipt arrives while only the shipper or the guard has been updated, so every edit waits. */
+function findMixedSettings(node: string, pods: readonly unknown[]): string | undefined {
+  const own = pods.filter((pod) => getNodeName(pod) === node && !isTerminating(pod));
+  return new Set(own.map((pod) => at(pod, 'metadata', 'labels', LABEL_RECEIPT))).size > 1
+    ? 'Its shipper and its guard have different settings. If this lasts, the cluster may have rejected one of their manifests. To see why, apply shipping/workloads.yaml to that cluster with --dry-run=server.'
+    : undefined;
 }
