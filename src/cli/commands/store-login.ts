@@ -53,8 +53,8 @@ Example:
       --store https://logs.example --token-file token
 
 Creates or updates the Secret ${STORE_SECRET} in each namespace that the folder of
-"enrol --store" ships. The files replace that store's whole login, but a CA alone
-replaces only the CA. Cluster API copies the login to the clusters, whose
+"enrol --store" ships. The files replace that store's whole login, but a CA
+alone replaces only the CA. Cluster API copies the login to the clusters, whose
 shippers send it only to that store.
 Exit code: 0 success, 1 a namespace did not get the login, 2 usage error, or the
 management cluster cannot be read.`;
